@@ -114,7 +114,7 @@ class AclTest {
             var configs = new ConfigWalk(dora, ConfigResource.Type.GROUP);
             String config = "errors.deadletterqueue.topic.name";
             assertThatThrownBy(() -> configs.set("letters", config, "letters"))
-                    .hasMessageContaining("no right to write");
+                    .hasMessageContaining("not authorized to write");
             acls.run("--add --allow-principal User:dora --operation Write --topic letters");
             assertThatThrownBy(() -> configs.set("letters", config, "letters"))
                     .hasMessageContaining("ALTER_CONFIGS on the cluster");

@@ -98,7 +98,9 @@ class ClusterToolsTest {
                 .containsPattern("group.version .* FinalizedVersionLevel: 1");
         assertThat(features.run("upgrade --feature group.version=1")).contains("upgraded to 1");
         assertThat(features.refused("disable --feature group.version"))
-                .contains("fixed by its release: group.version has level 1 and cannot have 0");
+                .contains(
+                        "fixed by the Mortise release: group.version has level 1 and cannot be set"
+                                + " to 0");
         assertThat(features.refused("upgrade --feature kraft.version=1"))
                 .contains("kraft.version has level 0");
     }

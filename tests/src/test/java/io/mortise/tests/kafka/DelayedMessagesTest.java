@@ -342,8 +342,9 @@ final class DelayedMessagesTest {
         create("t", Map.of());
         try (var producer = producer(Map.of())) {
             Map.of(
-                            record("t", "a", DELAY, "5s"), "takes milliseconds as text",
-                            record("t", "b", DELAY, -1), "takes milliseconds as text",
+                            record("t", "a", DELAY, "5s"),
+                                    "must be a number of milliseconds as text",
+                            record("t", "b", DELAY, -1), "must be a number of milliseconds as text",
                             record("t", "c", DUE, "2027-01-31 09:00"),
                                     "such as 2027-01-31T09:00:00Z",
                             record("t", "d", DELAY, Long.MAX_VALUE), "more than 366 days")

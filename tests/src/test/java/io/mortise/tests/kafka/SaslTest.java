@@ -177,7 +177,7 @@ class SaslTest {
         configs.run("--alter --delete-config SCRAM-SHA-256" + bob);
         assertRefused(broker.as("PLAIN", "bob", "one"), "wrong");
         assertThat(configs.refused("--alter --delete-config SCRAM-SHA-256" + bob))
-                .contains("no keys for SCRAM-SHA-256");
+                .contains("no credential for SCRAM-SHA-256");
         configs.run("--alter --delete-config SCRAM-SHA-512" + bob);
         assertThat(broker.command("user list")).doesNotContain("bob");
     }
@@ -245,7 +245,7 @@ class SaslTest {
                                             .all()
                                             .get())
                     .hasCauseInstanceOf(ClusterAuthorizationException.class)
-                    .hasMessageContaining("rights beyond Kafka's");
+                    .hasMessageContaining("permissions that Kafka ACLs cannot grant");
 
             broker.call(
                     "POST /rules",
@@ -256,7 +256,7 @@ class SaslTest {
                                     dave.alterUserScramCredentials(List.of(keys("app", 4096, "q")))
                                             .all()
                                             .get())
-                    .hasMessageContaining("rights beyond Kafka's");
+                    .hasMessageContaining("permissions that Kafka ACLs cannot grant");
         }
     }
 

@@ -129,7 +129,7 @@ class TokenLoginTest {
             assertThat(lifetime(show(client, claims().expirationTime(in(7_200)))))
                     .isEqualTo(3_600_000);
             assertThat(show(client, claims().subject("root")).toString())
-                    .contains("for nobody else");
+                    .contains("cannot re-authenticate as another user");
             assertThat(client.ended()).isTrue();
         }
         try (var client = new SchemaClient(broker.port("kafka"), "")) {

@@ -134,9 +134,10 @@ class ClientsInTheLogTest {
             try (var socket = new Socket("127.0.0.1", broker.port("kafka"))) {
                 assertThat(socket.isConnected()).isTrue();
             }
-            assertThat(log.await("the client ended it")).startsWith("kafka client at /127.0.0.1:");
+            assertThat(log.await("the client closed the connection"))
+                    .startsWith("kafka client at /127.0.0.1:");
             sendAndAwaitTheEnd("kafka", TLS_HELLO);
-            log.await("closed: it speaks TLS, and this listener does not");
+            log.await("closed: the client started a TLS handshake on a listener without TLS");
         }
     }
 

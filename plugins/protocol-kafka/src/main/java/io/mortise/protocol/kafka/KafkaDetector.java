@@ -7,8 +7,8 @@ import io.mortise.spi.protocol.Detector;
 import io.netty.buffer.ByteBuf;
 
 /**
- * A Kafka client begins with a length, an API key and a version, all of them small and none
- * negative.
+ * Detects a Kafka client by its first bytes: a frame length, an API key and a version, all small
+ * and non-negative.
  */
 final class KafkaDetector implements Detector {
     private static final int NEEDED_BYTES = 8;

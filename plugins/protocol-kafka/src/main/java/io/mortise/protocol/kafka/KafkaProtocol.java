@@ -7,7 +7,7 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
 
-/** The plugin: listens for Kafka clients. */
+/** The entry point of the plugin that serves Kafka clients. */
 public final class KafkaProtocol implements ProtocolProvider {
     @Override
     public Protocol start(ProtocolContext context) {

@@ -45,7 +45,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** A started plugin: its listener and its connections. */
+/** The running Kafka plugin, which owns the listener, the connections and the coordinators. */
 final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private static final int DEFAULT_PORT = 9092;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
@@ -116,13 +116,19 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
                                             new KafkaDetector(),
                                             FIRST_FRAME_TIMEOUT_SECONDS),
                                     this::accept));
-        } catch (RuntimeException e) { // such as a taken port: no coordinator may go on writing
+        } catch (
+                RuntimeException
+                        e) { // If startup fails, for example because the port is in use, stop the
+            // coordinators so that
+            // they write nothing more.
             parts.close();
             throw e;
         }
     }
 
-    /** The settings that are handed to Kafka's coordinator; they have Kafka's names. */
+    /**
+     * Returns the settings for Kafka's group coordinator, which have the same names as in Kafka.
+     */
     private static Map<String, String> groupConfigs(PluginConfig config) {
         Map<String, String> kafka = new HashMap<>(config.values());
         kafka.keySet().removeIf(key -> !key.startsWith("group.") && !key.startsWith("offsets."));
@@ -131,8 +137,8 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
 
     private void accept(Connection accepted) {
         if (sendBufferBytes > 0) {
-            // What the kernel holds for a socket it may pace by timers: more costs more than it
-            // brings.
+            // The operating system may pace buffered data with timers, so a larger send buffer
+            // costs more than it gains.
             accepted.channel().config().setOption(ChannelOption.SO_SNDBUF, sendBufferBytes);
         }
         KafkaConnection connection =

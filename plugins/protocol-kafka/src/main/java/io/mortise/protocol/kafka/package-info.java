@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-/** Apache Kafka's protocol. */
+/** The plugin that implements the Apache Kafka protocol. */
 @NullMarked
 package io.mortise.protocol.kafka;
 

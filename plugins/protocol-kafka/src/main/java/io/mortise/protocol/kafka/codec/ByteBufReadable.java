@@ -12,24 +12,27 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Kafka's generated messages read from this. Borrows the buffer: record bytes and other zero-copy
- * fields are views of it, valid while the caller holds the frame.
+ * Adapts a buffer for reading by Kafka's generated message classes. The buffer is borrowed: record
+ * bytes and other zero-copy fields are views of it, valid while the caller holds the frame.
  */
 public final class ByteBufReadable implements Readable {
     /**
-     * Generated code allocates a list of the declared length when {@link #remaining()} covers it.
-     * One frame of 100 MB must not buy a list of 100 million references, so no array may declare
-     * more elements than this.
+     * The maximum declared length of an array. Generated code allocates a list of the declared
+     * length if {@link #remaining()} covers it, so a 100 MB frame could otherwise allocate 100
+     * million references.
      */
     private static final int MAX_ARRAY_ELEMENTS = 1 << 20;
 
-    /** Bounds the objects of a parsed request, which take many times the bytes of small fields. */
+    /**
+     * The maximum number of fields in a request. Parsed objects take far more memory than small
+     * fields take on the wire.
+     */
     private static final int MAX_FIELDS = 1_000_000;
 
     private final ByteBuf buffer;
     private int fields;
 
-    /** Reads from the buffer's reader index on. */
+    /** Creates a reader that starts at the buffer's reader index. */
     public ByteBufReadable(ByteBuf buffer) {
         this.buffer = buffer;
     }
@@ -75,9 +78,11 @@ public final class ByteBufReadable implements Readable {
         String text =
                 buffer.toString(buffer.readerIndex(), checked(length), StandardCharsets.UTF_8);
         buffer.skipBytes(length);
-        // A byte that is no UTF-8 becomes three, and answers and logs quote what was asked.
+        // An invalid UTF-8 byte is re-encoded as three bytes, and responses and logs repeat strings
+        // from the request.
         if (length > Short.MAX_VALUE / 3 && ByteBufUtil.utf8Bytes(text) > Short.MAX_VALUE) {
-            throw new MalformedRequestException("a string of " + length + " bytes is no UTF-8");
+            throw new MalformedRequestException(
+                    "a string of " + length + " bytes is not valid UTF-8");
         }
         return text;
     }
@@ -122,7 +127,10 @@ public final class ByteBufReadable implements Readable {
         throw new MalformedRequestException("varlong longer than 10 bytes");
     }
 
-    /** What bounds the length of a declared array; see the constant above. */
+    /**
+     * Returns the readable bytes, capped at {@link #MAX_ARRAY_ELEMENTS} to limit the declared
+     * length of arrays.
+     */
     @Override
     public int remaining() {
         return Math.min(buffer.readableBytes(), MAX_ARRAY_ELEMENTS);
@@ -136,14 +144,20 @@ public final class ByteBufReadable implements Readable {
     private void countField() {
         if (++fields > MAX_FIELDS) {
             throw new MalformedRequestException(
-                    "a request has at most " + MAX_FIELDS + " fields; split it");
+                    "the request exceeds the maximum of "
+                            + MAX_FIELDS
+                            + " fields; split it into smaller requests");
         }
     }
 
     private int checked(int length) {
         if (length < 0 || length > buffer.readableBytes()) {
             throw new MalformedRequestException(
-                    "field of " + length + " bytes, " + buffer.readableBytes() + " are left");
+                    "a field declares "
+                            + length
+                            + " bytes, but the remaining size is "
+                            + buffer.readableBytes()
+                            + " bytes");
         }
         return length;
     }

@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Kafka's generated messages write to this. {@link RecordSlices} are not copied: only the place
- * where they belong is noted.
+ * Adapts a buffer for writing by Kafka's generated message classes. {@link RecordSlices} are not
+ * copied; only their position in the buffer is recorded.
  */
 final class ByteBufWritable implements Writable {
-    /** Records that belong at an index of the buffer. */
+    /** Records to be inserted at an index of the buffer when the response is sent. */
     record Splice(int index, RecordSlices records) {}
 
     private final ByteBuf buffer;

@@ -16,16 +16,19 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.BooleanSupplier;
 
 /**
- * Cuts the stream into frames of a 4-byte length and that many bytes. The length is checked before
- * anything else; room for a frame grows with the bytes that arrived, until its memory is reserved.
+ * Splits the byte stream into frames with a 4-byte length prefix. The length is validated first.
+ * Until memory is reserved for a frame, its buffer grows only in proportion to the bytes received.
  */
 public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private static final int LENGTH_BYTES = 4;
 
-    /** What a ClientHello begins with, where the upper half of a length is expected. */
+    /** The first two bytes of a TLS ClientHello, read as the upper half of a frame length. */
     private static final int TLS_HANDSHAKE = 0x1603;
 
-    /** A frame's buffer is at most so many times what has arrived of it; each growth is a copy. */
+    /**
+     * The maximum ratio of a frame's buffer size to the bytes received. Each growth copies the
+     * buffer.
+     */
     private static final long GROWTH = 2;
 
     private final int maxFrameBytes;
@@ -35,9 +38,12 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private boolean failed;
 
     /**
-     * @param maxFrameBytes a longer frame ends the connection
-     * @param memory reserves incomplete frames; the connection stops reading while it waits
-     * @param admitsLargeFrame asked while a large frame arrives; if it returns false, the
+     * Creates a decoder for one connection.
+     *
+     * @param maxFrameBytes the maximum frame size; a larger frame closes the connection
+     * @param memory reserves memory for incomplete frames; the connection stops reading while it
+     *     waits
+     * @param admitsLargeFrame called while a large frame arrives; if it returns false, the
      *     connection has stopped reading or is closed
      */
     public FrameDecoder(
@@ -93,7 +99,7 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns true if the incomplete frame has its memory. */
+    /** Returns true if memory is reserved for the incomplete frame. */
     private boolean reserve(int total, int arrived) {
         return FrameReservation.isNeeded(total, arrived)
                 && (total <= MemoryBudget.SMALL_BYTES || admitsLargeFrame.getAsBoolean())
@@ -133,12 +139,12 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
         if (length < 0 || length > maxFrameBytes) {
             throw new MalformedRequestException(
                     length >>> 16 == TLS_HANDSHAKE
-                            ? "it speaks TLS, and this listener does not"
+                            ? "the client started a TLS handshake on a listener without TLS"
                             : "frame of "
                                     + length
-                                    + " bytes, at most "
+                                    + " bytes exceeds request.max.bytes ("
                                     + maxFrameBytes
-                                    + " are accepted");
+                                    + " bytes)");
         }
         return length;
     }

@@ -7,7 +7,10 @@ import io.netty.channel.DefaultFileRegion;
 
 import java.nio.channels.FileChannel;
 
-/** A region of a file that somebody else closes: Netty's own would close it after sending. */
+/**
+ * A file region that does not own its file. Unlike Netty's default, it leaves the file open after
+ * sending.
+ */
 final class LentFileRegion extends DefaultFileRegion {
     LentFileRegion(FileChannel file, long position, long count) {
         super(file, position, count);
@@ -15,6 +18,6 @@ final class LentFileRegion extends DefaultFileRegion {
 
     @Override
     protected void deallocate() {
-        // The slice that lent the file gives it back.
+        // The file is released when the slice that owns it is closed.
     }
 }

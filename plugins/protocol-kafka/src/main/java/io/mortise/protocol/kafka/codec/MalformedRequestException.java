@@ -4,13 +4,13 @@
 package io.mortise.protocol.kafka.codec;
 
 /**
- * The peer sent bytes that are no Kafka request. Costs the connection and one log line, so it
- * carries no stack.
+ * Thrown when a client sends an invalid Kafka request. It only closes the connection and logs one
+ * line, so it has no stack trace.
  */
 public final class MalformedRequestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What was wrong, with value and limit. */
+    /** Creates an exception. The message should state the invalid value and the limit. */
     public MalformedRequestException(String message) {
         super(message, null, false, false);
     }

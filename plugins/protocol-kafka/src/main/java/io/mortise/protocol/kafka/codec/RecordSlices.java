@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Record bytes of one partition on their way to the socket, never copied on the way: memory as it
- * is, files by sendfile. Owns the slice until a {@link ResponseFrame} takes it or {@link #release}.
+ * The record bytes of one partition in a response, sent without copying: memory by reference, files
+ * by sendfile. Owns the slice until a {@link ResponseFrame} takes it or {@link #release} is called.
  */
 public final class RecordSlices implements BaseRecords {
     private final FetchedBatches slice;
@@ -30,10 +30,10 @@ public final class RecordSlices implements BaseRecords {
     private Registration charged = () -> {};
 
     /**
-     * Takes the slice, also when it throws.
+     * Takes ownership of the slice, even if this constructor throws.
      *
-     * @param sendFile whether the connection can send from a file; if not (TLS), file regions are
-     *     read here
+     * @param sendFile whether the connection supports sendfile; if not (TLS), file regions are read
+     *     into memory here
      */
     public RecordSlices(
             FetchedBatches slice, boolean sendFile, ByteBufAllocator allocator, MemoryBudget budget)
@@ -75,7 +75,7 @@ public final class RecordSlices implements BaseRecords {
                 if (region.file().read(target, region.position() + target.position()) < 0) {
                     throw new EOFException(
                             region.file().path()
-                                    + " ends before "
+                                    + " ends before position "
                                     + (region.position() + region.length()));
                 }
             }
@@ -91,7 +91,7 @@ public final class RecordSlices implements BaseRecords {
         return slice.sizeInBytes();
     }
 
-    /** Gives everything back unsent. */
+    /** Releases all buffers and file regions without sending them. */
     public void release() {
         parts.forEach(ReferenceCounted::release);
         parts.clear();
@@ -105,7 +105,7 @@ public final class RecordSlices implements BaseRecords {
     }
 
     /**
-     * The parts in order, each sent or released by whoever calls this, who then calls {@link
+     * Returns the parts in order. The caller must send or release each one and then call {@link
      * #close}.
      */
     List<ReferenceCounted> parts() {
@@ -119,6 +119,7 @@ public final class RecordSlices implements BaseRecords {
 
     @Override
     public RecordsSend<? extends BaseRecords> toSend() {
-        throw new UnsupportedOperationException("written by ResponseFrame, never by Kafka's Send");
+        throw new UnsupportedOperationException(
+                "RecordSlices is written by ResponseFrame and does not support Kafka's " + "Send");
     }
 }

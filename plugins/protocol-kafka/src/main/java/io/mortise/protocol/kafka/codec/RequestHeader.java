@@ -10,24 +10,27 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What stands before every request body.
+ * The header of a Kafka request.
  *
- * @param clientId as the client names itself, empty when it does not
+ * @param clientId the id that the client sent, or empty if it sent none
  */
 public record RequestHeader(short apiKey, short apiVersion, int correlationId, String clientId) {
     private static final int FIXED_BYTES = 8;
 
-    /** The key without moving the reader index. Callers have checked {@link #isReadable}. */
+    /**
+     * Returns the API key without moving the reader index. The caller must have checked {@link
+     * #isReadable}.
+     */
     public static short peekApiKey(ByteBuf frame) {
         return frame.getShort(frame.readerIndex());
     }
 
-    /** The version without moving the reader index. */
+    /** Returns the API version without moving the reader index. */
     public static short peekApiVersion(ByteBuf frame) {
         return frame.getShort(frame.readerIndex() + 2);
     }
 
-    /** Whether the frame holds key, version and correlation id. */
+    /** Returns true if the frame is long enough for the API key, version and correlation id. */
     public static boolean isReadable(ByteBuf frame) {
         return frame.readableBytes() >= FIXED_BYTES;
     }
@@ -36,8 +39,8 @@ public record RequestHeader(short apiKey, short apiVersion, int correlationId, S
      * Reads a header, leaving the reader index at the body.
      *
      * @param headerVersion 1, or 2 with tagged fields
-     * @param previous header of the same connection, whose client id is used again when the bytes
-     *     are equal
+     * @param previous the connection's previous header, whose client id string is reused if it is
+     *     equal
      */
     public static RequestHeader read(
             ByteBuf frame, short headerVersion, @Nullable RequestHeader previous) {
@@ -55,7 +58,11 @@ public record RequestHeader(short apiKey, short apiVersion, int correlationId, S
         int length = frame.readShort();
         if (length > frame.readableBytes()) {
             throw new MalformedRequestException(
-                    "client id of " + length + " bytes, " + frame.readableBytes() + " are left");
+                    "the client id declares "
+                            + length
+                            + " bytes, but the remaining size is "
+                            + frame.readableBytes()
+                            + " bytes");
         }
         if (length <= 0) {
             return "";
@@ -86,7 +93,8 @@ public record RequestHeader(short apiKey, short apiVersion, int correlationId, S
             readable.readUnsignedVarint();
             int size = readable.readUnsignedVarint();
             if (size < 0 || size > frame.readableBytes()) {
-                throw new MalformedRequestException("tagged field of " + size + " bytes");
+                throw new MalformedRequestException(
+                        "a tagged field declares an invalid size of " + size + " bytes");
             }
             frame.skipBytes(size);
         }

@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One encoded response: length, header, body, with record bytes between buffers. Written or
- * released once.
+ * An encoded response: length, header and body, with record bytes spliced between buffers. It must
+ * be written or released exactly once.
  */
 public final class ResponseFrame {
     private static final int LENGTH_BYTES = 4;
@@ -42,9 +42,9 @@ public final class ResponseFrame {
     }
 
     /**
-     * Encodes a response. Takes the {@link RecordSlices} within.
+     * Encodes a response and takes ownership of the {@link RecordSlices} in it.
      *
-     * @param headerVersion 0 without, 1 with tagged fields after the correlation id
+     * @param headerVersion 1 if tagged fields follow the correlation id, otherwise 0
      */
     public static ResponseFrame encode(
             ByteBufAllocator allocator,
@@ -102,14 +102,14 @@ public final class ResponseFrame {
         return new ResponseFrame(parts, leases, bufferBytes, sizeInBytes);
     }
 
-    /** All of it, as it goes to the socket. */
+    /** Returns the size of the response on the wire, including the length prefix. */
     public int sizeInBytes() {
         return sizeInBytes;
     }
 
     /**
-     * Hands every part to the pipeline, without a flush; what was lent is closed when the last part
-     * is sent.
+     * Writes all parts to the pipeline without flushing. The record slices are closed after the
+     * last part is sent.
      */
     public void write(ChannelOutboundInvoker channel, MemoryBudget memory) {
         int last = parts.size() - 1;
@@ -129,7 +129,7 @@ public final class ResponseFrame {
         }
     }
 
-    /** Gives everything back unsent. */
+    /** Releases all buffers and file regions without sending them. */
     public void release() {
         parts.forEach(ReferenceCounted::release);
         leases.forEach(RecordSlices::close);

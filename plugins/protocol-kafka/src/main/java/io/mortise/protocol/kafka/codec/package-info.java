@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * Bytes to Kafka messages and back: frames, headers, {@code Readable} and {@code Writable} over
- * buffers. Pure.
+ * Encodes and decodes Kafka messages: frames, headers, and {@code Readable} and {@code Writable}
+ * adapters for Netty buffers. Contains no request handling.
  */
 @NullMarked
 package io.mortise.protocol.kafka.codec;

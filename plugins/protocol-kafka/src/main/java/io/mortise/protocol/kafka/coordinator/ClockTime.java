@@ -9,7 +9,9 @@ import org.apache.kafka.common.utils.Time;
 
 import java.util.function.Supplier;
 
-/** Kafka's notion of time on our clock; waiting is the system's. */
+/**
+ * Implements Kafka's {@code Time} with the broker's clock. Sleeping and waiting use system time.
+ */
 final class ClockTime implements Time {
     private final Clock clock;
 

@@ -11,55 +11,61 @@ import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
 /**
- * The partitions of its topic as a coordinator needs them. Nobody else appends to them. Any thread.
+ * The partitions of a coordinator's internal topic. The coordinator is their only writer.
+ * Thread-safe.
  */
 public interface CoordinatorLog {
-    /** How many partitions there are; never changes. */
+    /** Returns the number of partitions, which never changes. */
     int partitions();
 
     /**
-     * Appends one record batch whose offsets start at 0; the log numbers and stamps it. Borrows the
-     * bytes.
+     * Appends one record batch whose offsets start at 0; the log assigns the final offsets and
+     * stamps the batch. Borrows the bytes.
      *
-     * @param leaderEpoch under which the appender believes the partition to be led
-     * @return the log end offset right after the batch, before it is durable
-     * @throws org.apache.kafka.common.KafkaException refused, as the exception that Kafka's log
-     *     would throw
+     * @param leaderEpoch the leader epoch that the caller expects the partition to have
+     * @return the log end offset after the batch, which may not be durable yet
+     * @throws org.apache.kafka.common.KafkaException if the append is refused; the type is the one
+     *     that Kafka's log would throw
      */
     long append(int partition, int leaderEpoch, ByteBuffer batch);
 
-    /** Appends the marker of a transaction; as {@link #append} otherwise. */
+    /** Appends a transaction marker. The epoch, result and errors are as for {@link #append}. */
     long endTransaction(int partition, int leaderEpoch, TransactionEnd end);
 
-    /** The name of its topic. */
+    /** Returns the name of the topic. */
     String name();
 
-    /** The epoch under which the partition is led here. */
+    /** Returns the leader epoch of a partition that this node leads. */
     int leaderEpoch(int partition);
 
-    /** Tells every new high watermark of this leadership. */
+    /** Notifies the listener of each new high watermark during the current leader epoch. */
     Registration onHighWatermark(int partition, LongConsumer listener);
 
-    /** First offset kept. */
+    /** Returns the log start offset. */
     long startOffset(int partition);
 
-    /** One past the last offset appended. */
+    /** Returns the offset after the last appended record. */
     long endOffset(int partition);
 
-    /** Where durable records end. */
+    /** Returns the offset after the last durable record. */
     long highWatermark(int partition);
 
-    /** Reads from an offset up to the log end; the caller closes what it gets. Blocks. */
+    /**
+     * Reads from an offset, at most up to the log end. Blocks. The caller must close the result.
+     */
     FetchedBatches read(int partition, long offset, int maxBytes);
 
-    /** Where to go on behind damage that a read of {@code offset} met; -1 if nowhere. */
+    /**
+     * Returns the next readable offset after corruption that a read of {@code offset} found, or -1
+     * if there is none.
+     */
     default long readableAfter(int partition, long offset) {
         return -1;
     }
 
-    /** Deletes what lies below an offset. Blocks until that is durable. */
+    /** Deletes the records before an offset. Blocks until the deletion is durable. */
     void deleteBefore(int partition, long offset);
 
-    /** Largest batch that {@link #append} accepts, in bytes. */
+    /** Returns the maximum batch size that {@link #append} accepts, in bytes. */
     int maxBatchBytes();
 }

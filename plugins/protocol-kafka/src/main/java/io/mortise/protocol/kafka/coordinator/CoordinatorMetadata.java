@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Tells the coordinator which topics there are, in the form of the KRaft image it understands. Any
- * thread.
+ * Publishes the broker's topics to Kafka's group coordinator as a KRaft metadata image.
+ * Thread-safe.
  */
 final class CoordinatorMetadata {
     private final GroupCoordinator coordinator;
@@ -32,7 +32,7 @@ final class CoordinatorMetadata {
         this.nodeId = nodeId;
     }
 
-    /** The topic exists with so many partitions: new, grown, or known already. */
+    /** Adds a topic or its new partitions to the image. Does nothing if the image is up to date. */
     synchronized void put(Uuid topicId, String name, int partitions) {
         @Nullable TopicImage known = image.topics().getTopic(topicId);
         int from = known == null ? 0 : known.partitions().size();
@@ -50,7 +50,7 @@ final class CoordinatorMetadata {
                 });
     }
 
-    /** The topic is gone; its committed offsets go too. */
+    /** Removes a deleted topic from the image, which also deletes its committed offsets. */
     synchronized void remove(Uuid topicId) {
         if (image.topics().getTopic(topicId) != null) {
             change(delta -> delta.replay(new RemoveTopicRecord().setTopicId(topicId)));
@@ -58,8 +58,8 @@ final class CoordinatorMetadata {
     }
 
     /**
-     * Hands over the image even when there is no topic: the coordinator answers nothing before its
-     * first.
+     * Publishes the image even if it is empty. The coordinator serves no request before its first
+     * image.
      */
     synchronized void publish() {
         change(delta -> {});

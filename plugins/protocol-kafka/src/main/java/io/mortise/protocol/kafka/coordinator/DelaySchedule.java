@@ -12,15 +12,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whose the delayed records of one transactional batch are, and when each is due. It is held as a
- * message that is never released, right before them (docs/internals/file-formats.md).
+ * The producer and due times of the delayed records of one transactional batch. It is stored
+ * directly before the records, as a held message that is never released
+ * (docs/internals/file-formats.md).
  *
- * @param id of that message; the records have the ids that follow
+ * @param id the id of that held message; the records have the following ids
  */
 record DelaySchedule(long id, long producerId, short producerEpoch, List<Long> dueMillis) {
     private static final byte VERSION = 1;
 
-    /** What is to be held for these records: their schedule, then all of them, undecided. */
+    /**
+     * Returns the messages to hold for these records: the schedule, then the records, all
+     * undecided.
+     */
     static List<HeldMessage> undecided(
             long producerId, short producerEpoch, List<HeldMessage> records) {
         ByteBuffer bytes =
@@ -30,7 +34,7 @@ record DelaySchedule(long id, long producerId, short producerEpoch, List<Long> d
                         .putShort(producerEpoch);
         records.forEach(it -> bytes.putLong(it.dueMillis()));
         List<HeldMessage> all = new ArrayList<>(1 + records.size());
-        // As a key, which the topic's max.message.bytes does not bound.
+        // The schedule is stored in the key, which the topic's max.message.bytes does not limit.
         all.add(new HeldMessage(bytes.array(), null, List.of(), true, HeldMessage.UNDECIDED));
         for (HeldMessage it : records) {
             all.add(
@@ -40,14 +44,15 @@ record DelaySchedule(long id, long producerId, short producerEpoch, List<Long> d
         return all;
     }
 
-    /** Null of a client's record, which is never broker-built. */
+    /** Decodes a schedule. Returns null for a client's record, which is never broker-built. */
     static @Nullable DelaySchedule of(long id, HeldMessage message) {
         if (!message.brokerBuilt() || message.key() == null) {
             return null;
         }
         ByteBuffer bytes = ByteBuffer.wrap(message.key());
         if (bytes.get() != VERSION) {
-            throw new IllegalStateException("a later release wrote held message " + id);
+            throw new IllegalStateException(
+                    "a newer release wrote an unsupported delay schedule in held message " + id);
         }
         long producerId = bytes.getLong();
         short producerEpoch = bytes.getShort();
@@ -58,7 +63,7 @@ record DelaySchedule(long id, long producerId, short producerEpoch, List<Long> d
         return new DelaySchedule(id, producerId, producerEpoch, dueMillis);
     }
 
-    /** The id of one of its records among the {@link HeldMessages}. */
+    /** Returns the id in {@link HeldMessages} of the record at the given index. */
     long recordId(int index) {
         return id + 1 + index;
     }

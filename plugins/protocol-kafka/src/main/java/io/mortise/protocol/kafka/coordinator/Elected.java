@@ -3,11 +3,20 @@
 
 package io.mortise.protocol.kafka.coordinator;
 
-/** A coordinator that {@link Elections} tells which partitions of its topic this node leads. */
+/**
+ * A coordinator that {@link Elections} notifies of leadership changes in the partitions of its
+ * topic.
+ */
 interface Elected {
-    /** This node leads the partition from now on: load it and serve what it holds. */
+    /**
+     * Called when this node becomes the partition's leader. The coordinator must load and serve the
+     * partition.
+     */
     void onElection(int partition, int leaderEpoch);
 
-    /** This node leads the partition no more, or leads it anew: what was loaded is forgotten. */
+    /**
+     * Called when this node loses the partition, or before it leads it with a new epoch. The
+     * coordinator must discard the loaded state.
+     */
     void onResignation(int partition);
 }

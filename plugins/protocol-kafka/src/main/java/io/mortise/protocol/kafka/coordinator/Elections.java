@@ -16,8 +16,9 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the coordinator's idea of which partitions of its topic this node leads: a partition under
- * a new epoch is resigned first, so that what was in flight fails, then loaded anew.
+ * Notifies a coordinator of the partitions of its topic that this node leads. When a leader epoch
+ * changes, the coordinator first resigns, so that operations in flight fail, and then reloads the
+ * partition.
  */
 final class Elections implements AutoCloseable {
     private static final int NOT_LEADING = -1;
@@ -39,7 +40,10 @@ final class Elections implements AutoCloseable {
         Arrays.fill(epochs, NOT_LEADING);
     }
 
-    /** Looks at every partition; comes back by itself while one is not led here. */
+    /**
+     * Checks the leadership of all partitions. Reschedules itself while this node does not lead all
+     * of them.
+     */
     synchronized void check() {
         boolean complete = true;
         for (int i = 0; i < epochs.length && !closed; i++) {
@@ -69,12 +73,14 @@ final class Elections implements AutoCloseable {
         try {
             coordinator.onElection(index, epoch);
         } catch (NotLeaderOrFollowerException e) {
-            epochs[index] = NOT_LEADING; // lost meanwhile: looked at again
+            epochs[index] = NOT_LEADING; // leadership was lost in the meantime; check again
             scheduler.schedule(this::check, RETRY_NANOS);
         }
     }
 
-    /** Looks again when a partition has another epoch, or is no more the one that is led. */
+    /**
+     * Triggers a new check when a partition's leader epoch changes or the partition is replaced.
+     */
     private final class Watch implements Partition.AdvanceListener {
         private final int index;
         private final Partition watched;

@@ -18,8 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps groups from growing while the heap is full, without stopping their consumers. A group that
- * exists still takes members, and commits for the topics that it has offsets of. Any thread.
+ * Refuses new group state while the heap is full, without stopping existing consumers. An existing
+ * group still accepts members, and commits for topics for which it already has offsets.
+ * Thread-safe.
  */
 final class GroupAdmission {
     private final GroupCoordinatorService service;
@@ -47,7 +48,7 @@ final class GroupAdmission {
                 .thenCompose(known -> known ? call.get() : newGroup(groupId, call));
     }
 
-    /** As {@link #member}, for a share group. */
+    /** Like {@link #member}, but for a share group. */
     <T> CompletableFuture<T> shareMember(
             GroupClient client,
             String groupId,
@@ -64,7 +65,7 @@ final class GroupAdmission {
                                         : newGroup(groupId, call));
     }
 
-    /** Runs a commit of offsets, or fails with INVALID_COMMIT_OFFSET_SIZE. */
+    /** Runs an offset commit, or fails with INVALID_COMMIT_OFFSET_SIZE. */
     <T> CompletableFuture<T> offsets(
             GroupClient client,
             String groupId,
@@ -96,7 +97,10 @@ final class GroupAdmission {
                 : CompletableFuture.failedFuture(error.exception(refusal.message()));
     }
 
-    /** Each kind of group is described by its own call, and is unknown to the others. */
+    /**
+     * Checks whether a classic, consumer or streams group exists. Each type needs its own describe
+     * call.
+     */
     private CompletableFuture<Boolean> exists(GroupClient client, String groupId) {
         List<String> id = List.of(groupId);
         return service.describeGroups(client, id)
@@ -110,7 +114,10 @@ final class GroupAdmission {
                         (found, groups) -> found || isFound(groups.getFirst().errorCode()));
     }
 
-    /** Any other error is left for the request itself to report. */
+    /**
+     * Returns true unless the error is GROUP_ID_NOT_FOUND. The actual request reports any other
+     * error.
+     */
     private static boolean isFound(short errorCode) {
         return errorCode != Errors.GROUP_ID_NOT_FOUND.code();
     }

@@ -28,8 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes groups for the broker's administration, by the requests that Kafka's admin client sends:
- * so it is the coordinator that refuses while a group has members, and none can join in between.
+ * Changes groups for the broker's administration API, using the same requests as Kafka's admin
+ * client. The coordinator therefore refuses a change while the group has members, and no member can
+ * join between the check and the change.
  */
 public final class GroupChanges {
     private final GroupCoordinators coordinators;

@@ -11,9 +11,10 @@ import java.net.InetAddress;
 import java.util.function.Predicate;
 
 /**
- * Who asks the coordinator, and in which version of which request.
+ * The client and request on whose behalf the group coordinator is called.
  *
- * @param describesTopic whether it may describe a topic; asked later too, from any thread
+ * @param describesTopic tests whether the client may describe a topic; may be called later, from
+ *     any thread
  */
 public record GroupClient(
         String clientId,

@@ -33,19 +33,21 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The configs that are set on groups (Kafka's resource type GROUP). They are kept in the cluster's
- * metadata, one definition {@code group-config/TENANT/GROUP} with lines of {@code key=value} for
- * each group, whether that group exists or not. Any thread.
+ * The configs that are set on groups (Kafka's resource type GROUP). They are stored in the cluster
+ * metadata, whether or not the group exists, as one definition {@code group-config/TENANT/GROUP}
+ * with {@code key=value} lines. Thread-safe.
  */
 public final class GroupConfigs implements AutoCloseable {
     private static final String PREFIX = "group-config/";
 
-    /** Every node holds them in memory. */
+    /**
+     * The maximum number of groups with configs per tenant. Every node keeps the configs in memory.
+     */
     private static final int MAX_GROUPS = 10_000;
 
     private static final int LONGEST_GROUP_ID = 1_000;
 
-    /** Kafka's default is read_uncommitted. */
+    /** The isolation level of share groups, whose default differs from Kafka's read_uncommitted. */
     private static final ConfigKey ISOLATION =
             new ConfigKey(
                     GroupConfig.SHARE_ISOLATION_LEVEL_CONFIG,
@@ -61,7 +63,10 @@ public final class GroupConfigs implements AutoCloseable {
     private final Map<String, String> texts = new ConcurrentHashMap<>();
     private final Registration changes;
 
-    /** Loads nothing of Kafka's coordinator until it is asked for keys or for a change. */
+    /**
+     * Creates the store. Kafka's coordinator classes are not loaded until keys are listed or
+     * configs are changed.
+     */
     public GroupConfigs(Definitions definitions, Scheduler scheduler, GroupSettings settings) {
         this.definitions = definitions;
         this.scheduler = scheduler;
@@ -78,8 +83,8 @@ public final class GroupConfigs implements AutoCloseable {
     }
 
     /**
-     * Tells {@code listener} each group of a tenant that has configs, before this returns, then
-     * each change; no configs are an empty map.
+     * Calls {@code listener} for each group of the tenant that has configs before returning, and
+     * then for each change. An empty map means that the group has no configs.
      */
     static Registration follow(
             Definitions definitions,
@@ -94,7 +99,7 @@ public final class GroupConfigs implements AutoCloseable {
                 });
     }
 
-    /** The groups that have configs, sorted. */
+    /** Returns the sorted ids of the groups that have configs. */
     public List<String> groups(TenantId tenant) {
         String prefix = prefix(tenant);
         return texts.keySet().stream()
@@ -104,12 +109,12 @@ public final class GroupConfigs implements AutoCloseable {
                 .toList();
     }
 
-    /** What is set on the group itself. */
+    /** Returns the configs that are set explicitly on the group. */
     public Map<String, String> of(TenantId tenant, String group) {
         return parse(texts.get(prefix(tenant) + group));
     }
 
-    /** Every config that a group may have, with this broker's defaults. */
+    /** Returns all supported group configs, with this broker's defaults. */
     public CompletionStage<List<ConfigKey>> keys() {
         return CompletableFuture.supplyAsync(this::loadKeys, scheduler::execute);
     }
@@ -136,11 +141,11 @@ public final class GroupConfigs implements AutoCloseable {
     }
 
     /**
-     * Changes the configs of a group, all or nothing.
+     * Changes the configs of a group atomically.
      *
-     * @param change from the group's own configs now to those from now on; may be asked again
-     * @return completes when the coordinator here has them, or fails with a {@link
-     *     RefusedException}
+     * @param change maps the group's current configs to the new ones; may be called more than once
+     * @return a stage that completes when the local coordinator has the configs, or fails with a
+     *     {@link RefusedException}
      */
     public CompletionStage<Void> alter(
             TenantId tenant,
@@ -171,7 +176,7 @@ public final class GroupConfigs implements AutoCloseable {
         if (group.length() > LONGEST_GROUP_ID) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "a group with configs has an id of at most "
+                    "cannot set configs on a group whose id is longer than "
                             + LONGEST_GROUP_ID
                             + " characters");
         }
@@ -179,7 +184,9 @@ public final class GroupConfigs implements AutoCloseable {
         if (before == null && !after.isEmpty() && groups(tenant).size() >= MAX_GROUPS) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,
-                    MAX_GROUPS + " groups have configs already; delete those that are not needed");
+                    MAX_GROUPS
+                            + " groups have configs already, which is the maximum; delete the"
+                            + " configs that are not needed");
         }
         try {
             return normalised(after);
@@ -189,7 +196,10 @@ public final class GroupConfigs implements AutoCloseable {
         }
     }
 
-    /** As Kafka's rules read them: no value has a line break then. */
+    /**
+     * Validates the configs and returns the values as Kafka parses them, so that none contains a
+     * line break.
+     */
     private Map<String, String> normalised(Map<String, String> configs) {
         AbstractConfig broker = Groups.config(settings);
         GroupConfig.validate(

@@ -18,16 +18,19 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 
 /**
- * One coordinator per tenant, started when its first group is asked for: until then a broker
- * without Kafka groups loads none of it.
+ * Manages one group coordinator per tenant. A coordinator starts on the tenant's first group
+ * request, so a broker without Kafka groups does not load the coordinator classes.
  */
 public final class GroupCoordinators implements AutoCloseable {
-    /** Kafka's own name. */
+    /** The name of the topic, which is the same as in Kafka. */
     public static final String OFFSETS_TOPIC = "__consumer_offsets";
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupCoordinators.class);
 
-    /** What was committed is kept until its group expires it. */
+    /**
+     * The configs of the offsets topic. Committed offsets are retained until the group coordinator
+     * expires them.
+     */
     private static final Map<String, String> CONFIGS =
             Map.of("durability", "DISK", "cleanup.policy", "compact");
 
@@ -39,7 +42,10 @@ public final class GroupCoordinators implements AutoCloseable {
     private volatile boolean ready;
     private boolean closed;
 
-    /** Starts nothing, but the coordinator of the default tenant if it has had groups before. */
+    /**
+     * Starts the default tenant's coordinator if its offsets topic exists. Other coordinators start
+     * on demand.
+     */
     public GroupCoordinators(ProtocolContext context, GroupSettings settings) {
         this.context = context;
         this.settings = settings;
@@ -49,12 +55,15 @@ public final class GroupCoordinators implements AutoCloseable {
         }
     }
 
-    /** What is set on groups; it needs no coordinator. */
+    /** Returns the group configs, which are available without a running coordinator. */
     public GroupConfigs configs() {
         return configs;
     }
 
-    /** The tenant's groups, or null while they are being started: the client asks again. */
+    /**
+     * Returns the tenant's coordinator, starting it if necessary. Returns null while it starts; the
+     * client then retries.
+     */
     public synchronized @Nullable Groups find(TenantId tenant) {
         TenantGroups groups = started.get(tenant);
         if (groups != null) {
@@ -66,7 +75,7 @@ public final class GroupCoordinators implements AutoCloseable {
         return null;
     }
 
-    /** The tenant's groups, or null if it has none yet. */
+    /** Returns the tenant's coordinator, or null if it is not running. */
     synchronized @Nullable Groups running(TenantId tenant) {
         TenantGroups groups = started.get(tenant);
         return groups == null ? null : groups.groups();
@@ -77,7 +86,11 @@ public final class GroupCoordinators implements AutoCloseable {
         try {
             groups = new TenantGroups(context, offsetsTopic(tenant), settings);
         } catch (CompletionException e) {
-            LOG.warn("no groups for tenant {} yet: {}", tenant, String.valueOf(e.getCause()));
+            LOG.warn(
+                    "Cannot start the group coordinator of tenant {}; the next group "
+                            + "request retries: {}",
+                    tenant,
+                    String.valueOf(e.getCause()));
         } finally {
             finish(tenant, groups);
         }
@@ -99,19 +112,22 @@ public final class GroupCoordinators implements AutoCloseable {
             var spec = new TopicSpec(tenant, OFFSETS_TOPIC, settings.partitions(), CONFIGS, true);
             return topics.create(spec).toCompletableFuture().join();
         }
-        if (!known.config("cleanup.policy").contains("compact")) { // made by an earlier version
+        if (!known.config("cleanup.policy")
+                .contains("compact")) { // The topic was created by an earlier release.
             topics.alterConfig(known.id(), Map.of("cleanup.policy", "compact"))
                     .toCompletableFuture()
                     .join();
         }
-        known.opened().toCompletableFuture().join(); // or groups of the others seem to be loaded
+        known.opened()
+                .toCompletableFuture()
+                .join(); // Wait for all partitions, or the groups of unopened ones would appear to
+        // be loaded.
         return known;
     }
 
     /**
-     * Whether the groups that there were at the start have been replayed. A coordinator that a
-     * client's first group starts later takes nothing from those who are served: its clients ask
-     * again.
+     * Returns true once the groups that existed at startup are loaded. A coordinator that starts
+     * later does not affect readiness, because only its own clients have to retry.
      */
     public boolean ready() {
         return ready || checkReady(); // The health route must not wait for the lock.

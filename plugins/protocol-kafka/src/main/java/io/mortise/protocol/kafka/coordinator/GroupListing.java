@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The groups as the broker's administration shows them. Starts no coordinator. */
+/** Lists and describes groups for the broker's administration API. Never starts a coordinator. */
 public final class GroupListing implements ConsumerGroups {
     private final GroupCoordinators coordinators;
 
@@ -78,7 +78,7 @@ public final class GroupListing implements ConsumerGroups {
                                                                 positions(it))));
     }
 
-    /** Its positions are the start offsets. */
+    /** Describes a share group, reporting its start offsets as positions. */
     private static CompletableFuture<Group> shareGroup(ShareGroups groups, String name) {
         var all = new DescribeShareGroupOffsetsRequestGroup().setGroupId(name).setTopics(null);
         return groups.describe(client(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
@@ -131,7 +131,10 @@ public final class GroupListing implements ConsumerGroups {
 
     private record Described(String state, List<Member> members) {}
 
-    /** A group is known as one of its kind, and as dead to those who ask for the other. */
+    /**
+     * Returns the description of a consumer or classic group, or null if it is neither. The
+     * describe call for the wrong type reports the group as missing or dead.
+     */
     private static @Nullable Described described(
             DescribeGroupsResponseData.DescribedGroup classic,
             ConsumerGroupDescribeResponseData.DescribedGroup modern) {
@@ -179,7 +182,7 @@ public final class GroupListing implements ConsumerGroups {
                 : null;
     }
 
-    /** Kafka writes hosts as {@code /127.0.0.1}. */
+    /** Creates a member, removing the slash from Kafka's host format {@code /127.0.0.1}. */
     private static Member member(String clientId, String host, List<Assignment> assignments) {
         return new Member(clientId, host.startsWith("/") ? host.substring(1) : host, assignments);
     }

@@ -6,11 +6,10 @@ package io.mortise.protocol.kafka.coordinator;
 import java.util.Map;
 
 /**
- * Settings of the coordinator.
+ * The settings of the group coordinator.
  *
- * @param kafka keys and values as in Kafka's server.properties, {@code group.*} and {@code
- *     offsets.*}
- * @param partitions of the offsets topic where it does not exist yet
+ * @param kafka the {@code group.*} and {@code offsets.*} settings, as in Kafka's server.properties
+ * @param partitions the partition count with which the offsets topic is created
  */
 public record GroupSettings(int nodeId, Map<String, String> kafka, int partitions) {
     public GroupSettings {

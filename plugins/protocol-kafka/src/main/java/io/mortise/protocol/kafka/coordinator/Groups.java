@@ -63,11 +63,12 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Consumer groups, classic and of KIP-848, by Apache Kafka's own coordinator. Any thread; futures
- * complete on the coordinator's threads. Errors are in the answers, as Kafka spells them.
+ * Wraps Apache Kafka's group coordinator, which manages classic and KIP-848 consumer groups.
+ * Thread-safe; futures complete on the coordinator's threads. Errors are reported as Kafka error
+ * codes in the responses.
  */
 public final class Groups implements Elected, AutoCloseable {
-    /** Members of one group. Kafka has no limit by default. */
+    /** The maximum number of members in a group. Kafka has no limit by default. */
     private static final int MAX_MEMBERS = 10_000;
 
     private final GroupCoordinatorService service;
@@ -82,7 +83,8 @@ public final class Groups implements Elected, AutoCloseable {
     private final IsolationWarning isolationWarning = new IsolationWarning();
 
     /**
-     * Starts threads: the caller's context class loader must be the plugin's.
+     * Creates the coordinator and starts its threads. The caller's context class loader must be the
+     * plugin's.
      *
      * @param log borrowed until {@link #close}
      */
@@ -160,17 +162,17 @@ public final class Groups implements Elected, AutoCloseable {
         service.onResignation(partition, OptionalInt.empty());
     }
 
-    /** A topic was created, grew, or is there at the start. */
+    /** Called for each topic at startup, and when a topic is created or gains partitions. */
     public void topicPresent(Uuid topicId, String name, int partitions) {
         metadata.put(topicId, name, partitions);
     }
 
-    /** A topic was deleted. */
+    /** Called when a topic is deleted. */
     public void topicGone(Uuid topicId) {
         metadata.remove(topicId);
     }
 
-    /** The configs that are set on a group from now on; empty: none. */
+    /** Replaces the configs of a group. An empty map removes all of them. */
     void configure(String groupId, Map<String, String> configs) {
         isolationWarning.configured(groupId, configs);
         share.queues().deadLetters().setTopic(groupId, DeadLetterTopic.of(configs));
@@ -183,22 +185,22 @@ public final class Groups implements Elected, AutoCloseable {
         }
     }
 
-    /** The partition that holds a group. */
+    /** Returns the partition of the offsets topic that stores the group. */
     public int partitionFor(String groupId) {
         return service.partitionFor(groupId);
     }
 
-    /** The share groups among them. */
+    /** Returns the share group operations of this coordinator. */
     public ShareGroups share() {
         return share;
     }
 
-    /** The streams groups among them. */
+    /** Returns the streams group operations of this coordinator. */
     public StreamsGroups streams() {
         return streams;
     }
 
-    /** KIP-848. */
+    /** Handles a heartbeat of a KIP-848 consumer group member. */
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerGroupHeartbeat(
             GroupClient client, ConsumerGroupHeartbeatRequestData request) {
         return admission.member(
@@ -208,7 +210,7 @@ public final class Groups implements Elected, AutoCloseable {
                 () -> service.consumerGroupHeartbeat(client, request));
     }
 
-    /** Classic protocol. */
+    /** Adds a member to a classic group. */
     public CompletableFuture<JoinGroupResponseData> joinGroup(
             GroupClient client, JoinGroupRequestData request) {
         return admission.member(
@@ -218,37 +220,37 @@ public final class Groups implements Elected, AutoCloseable {
                 () -> service.joinGroup(client, request, BufferSupplier.NO_CACHING));
     }
 
-    /** Classic protocol. */
+    /** Exchanges the assignments of a classic group. */
     public CompletableFuture<SyncGroupResponseData> syncGroup(
             GroupClient client, SyncGroupRequestData request) {
         return service.syncGroup(client, request, BufferSupplier.NO_CACHING);
     }
 
-    /** Classic protocol. */
+    /** Handles a heartbeat of a classic group member. */
     public CompletableFuture<HeartbeatResponseData> heartbeat(
             GroupClient client, HeartbeatRequestData request) {
         return service.heartbeat(client, request);
     }
 
-    /** Classic protocol. */
+    /** Removes members from a classic group. */
     public CompletableFuture<LeaveGroupResponseData> leaveGroup(
             GroupClient client, LeaveGroupRequestData request) {
         return service.leaveGroup(client, request);
     }
 
-    /** Groups of every partition. */
+    /** Lists the groups in all partitions of the offsets topic. */
     public CompletableFuture<ListGroupsResponseData> listGroups(
             GroupClient client, ListGroupsRequestData request) {
         return service.listGroups(client, request);
     }
 
-    /** Classic groups. */
+    /** Describes classic groups. */
     public CompletableFuture<List<DescribeGroupsResponseData.DescribedGroup>> describeGroups(
             GroupClient client, List<String> groupIds) {
         return service.describeGroups(client, groupIds);
     }
 
-    /** KIP-848 groups. */
+    /** Describes KIP-848 consumer groups. */
     public CompletableFuture<List<ConsumerGroupDescribeResponseData.DescribedGroup>>
             consumerGroupDescribe(GroupClient client, List<String> groupIds) {
         return service.consumerGroupDescribe(client, groupIds);
@@ -260,7 +262,9 @@ public final class Groups implements Elected, AutoCloseable {
         return service.deleteGroups(client, groupIds, BufferSupplier.NO_CACHING);
     }
 
-    /** Offsets of the topics named, or of all when none is named. */
+    /**
+     * Fetches the committed offsets of the requested topics, or of all topics if the list is null.
+     */
     public CompletableFuture<OffsetFetchResponseData.OffsetFetchResponseGroup> fetchOffsets(
             GroupClient client,
             OffsetFetchRequestData.OffsetFetchRequestGroup request,
@@ -268,7 +272,7 @@ public final class Groups implements Elected, AutoCloseable {
         return service.fetchOffsets(client, request, requireStable);
     }
 
-    /** Answered when the commit is durable. */
+    /** Commits offsets. The future completes when the commit is durable. */
     public CompletableFuture<OffsetCommitResponseData> commitOffsets(
             GroupClient client, OffsetCommitRequestData request) {
         return admission.offsets(
@@ -279,8 +283,8 @@ public final class Groups implements Elected, AutoCloseable {
     }
 
     /**
-     * Offsets that count when the producer's transaction commits. The caller holds that
-     * transaction's {@link WriteGate} until the answer is there.
+     * Commits offsets that take effect when the producer's transaction commits. The caller must
+     * stay inside the transaction's {@link WriteGate} until the future completes.
      */
     public CompletableFuture<TxnOffsetCommitResponseData> commitTransactionalOffsets(
             GroupClient client, TxnOffsetCommitRequestData request) {
@@ -293,7 +297,10 @@ public final class Groups implements Elected, AutoCloseable {
                                 client, request, BufferSupplier.NO_CACHING));
     }
 
-    /** Ends a transaction in one partition of the offsets; completes when that is durable. */
+    /**
+     * Ends a transaction in one partition of the offsets topic. The future completes when the
+     * marker is durable.
+     */
     CompletableFuture<Void> completeTransaction(TopicPartition partition, TransactionEnd end) {
         return service.completeTransaction(
                 partition,

@@ -31,7 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Replays a partition of {@link CoordinatorLog} into the coordinator, aside from its threads. */
+/**
+ * Replays a partition of a {@link CoordinatorLog} into a coordinator, outside the coordinator's
+ * threads.
+ */
 final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord> {
     private static final Logger LOG = LoggerFactory.getLogger(LogCoordinatorLoader.class);
     private static final int READ_BYTES = 1 << 20;
@@ -96,8 +99,9 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * A predecessor's last write may still be on its way to the disk. The coordinator hears of the
-     * high watermark only once it is loaded: had it moved just before, nothing would be answered.
+     * Waits until the previous coordinator's last write is durable. A coordinator receives high
+     * watermark updates only after loading; if it missed the last one, its requests would never
+     * complete.
      */
     private void awaitCommitted(int partition) {
         while (log.highWatermark(partition) < log.endOffset(partition)) {
@@ -113,8 +117,8 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
     }
 
     /**
-     * What follows, or null where it is damaged: groups whose records lie there are as their
-     * earlier records left them, so their members may read again what they had committed.
+     * Reads the next batches, or returns null if they are corrupt. Groups with records in the
+     * corrupt range keep their earlier state, so their members may read committed records again.
      */
     private @Nullable FetchedBatches read(int partition, long offset) {
         try {
@@ -128,9 +132,9 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
                 throw e;
             }
             LOG.error(
-                    "{} partition {}: offsets {} to {} are damaged: groups or transactions that"
-                        + " changed there go back to what was noted before, and records may be read"
-                        + " again",
+                    "{} partition {}: offsets {} to {} are damaged and are skipped. Groups "
+                            + "or transactions that changed in this range revert to their earlier "
+                            + "state, so consumers may read records again",
                     log.name(),
                     partition,
                     offset,
@@ -171,7 +175,7 @@ final class LogCoordinatorLoader implements CoordinatorLoader<CoordinatorRecord>
                     serde.deserialize(record.key(), record.value()));
         } catch (Deserializer.UnknownRecordTypeException e) {
             LOG.warn(
-                    "record of unknown type {} at offset {} of {} is ignored",
+                    "Skipping a record of unknown type {} at offset {} of {}",
                     e.unknownType(),
                     record.offset(),
                     log.name());

@@ -27,13 +27,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.zip.CRC32C;
 
-/** What the coordinator writes goes to {@link CoordinatorLog}. */
+/** Writes a coordinator's records to a {@link CoordinatorLog}. */
 final class LogPartitionWriter implements PartitionWriter {
     private static final int NOT_LEADING = -1;
 
     static {
-        // KafkaYammerMetrics adds a hook when its class is loaded, which would hold this plugin's
-        // loader for ever. Every coordinator makes its writer first.
+        // KafkaYammerMetrics adds a shutdown hook when it is loaded, which would leak this plugin's
+        // class loader. Every coordinator creates its writer first, so hooks are disabled here.
         Exit.setShutdownHookAdder((name, hook) -> {});
     }
 
@@ -42,8 +42,8 @@ final class LogPartitionWriter implements PartitionWriter {
     private final LogConfig config;
 
     /**
-     * By identity: comparing records would leave the type in a cache of the JDK that outlives this
-     * plugin.
+     * Keyed by listener identity, because comparing Java records would leave their class in a JDK
+     * cache that outlives this plugin.
      */
     private final Map<Listener, Registration> listeners = new ConcurrentHashMap<>();
 
@@ -57,12 +57,12 @@ final class LogPartitionWriter implements PartitionWriter {
                 new LogConfig(Map.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, log.maxBatchBytes()));
     }
 
-    /** Lets the coordinator write under that epoch, and under no later one. */
+    /** Allows the coordinator to write to the partition with this leader epoch only. */
     void lead(int partition, int leaderEpoch) {
         tenures.set(partition, leaderEpoch);
     }
 
-    /** Lets it write no more, whatever it has under way. */
+    /** Refuses all further writes to the partition, including those of operations in progress. */
     void resign(int partition) {
         tenures.set(partition, NOT_LEADING);
     }
@@ -120,7 +120,10 @@ final class LogPartitionWriter implements PartitionWriter {
                 transactionVersion);
     }
 
-    /** The runtime gives each batch the sequence number 0: the log would take it for a repeat. */
+    /**
+     * Clears the batch's sequence number. The runtime sets it to 0 in every batch, which the log
+     * would treat as a duplicate.
+     */
     private static ByteBuffer unnumbered(ByteBuffer batch) {
         batch.putInt(BatchHeader.BASE_SEQUENCE, RecordBatch.NO_SEQUENCE);
         var crc = new CRC32C();
@@ -135,13 +138,15 @@ final class LogPartitionWriter implements PartitionWriter {
             long producerId,
             short producerEpoch,
             int apiVersion) {
-        // Whoever commits offsets in a transaction has entered its WriteGate.
+        // No verification is needed: a transactional offset commit is already inside its WriteGate.
         return CompletableFuture.completedFuture(VerificationGuard.SENTINEL);
     }
 
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition tp, long deleteBeforeOffset) {
         return CompletableFuture.failedFuture(
-                new UnsupportedVersionException("only share groups delete coordinator records"));
+                new UnsupportedVersionException(
+                        "deleting coordinator records is not supported; only Kafka's share "
+                                + "coordinator needs it"));
     }
 }

@@ -8,9 +8,9 @@ import io.mortise.spi.broker.Broker.ProducerIdBlock;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Producer ids, from blocks that the metadata hands out. Any thread. */
+/** Allocates producer ids from blocks that are reserved in the cluster metadata. Thread-safe. */
 public final class ProducerIds {
-    /** There is no id at hand. */
+    /** Returned by {@link #poll} when no id is available. */
     static final long NONE = -1;
 
     private final Broker broker;
@@ -22,7 +22,9 @@ public final class ProducerIds {
         this.broker = broker;
     }
 
-    /** An id that nobody had before; fails as {@link Broker#allocateProducerIds} does. */
+    /**
+     * Returns an unused producer id. The future fails if {@link Broker#allocateProducerIds} fails.
+     */
     public CompletableFuture<Long> take() {
         long id = poll();
         return id == NONE
@@ -30,7 +32,7 @@ public final class ProducerIds {
                 : CompletableFuture.completedFuture(id);
     }
 
-    /** An id that nobody had before, or {@link #NONE} while a new block is on its way. */
+    /** Returns an unused producer id, or {@link #NONE} while a new block is being allocated. */
     synchronized long poll() {
         if (left == 0 && allocation.isDone()) {
             allocation = broker.allocateProducerIds().thenAccept(this::use).toCompletableFuture();

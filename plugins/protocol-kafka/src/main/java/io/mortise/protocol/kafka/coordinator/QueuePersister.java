@@ -44,12 +44,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * What Kafka's group coordinator asks about the partitions of share groups, answered by their
- * queues. Any thread.
+ * Provides Kafka's group coordinator with the state of share partitions, backed by the broker's
+ * queues. Thread-safe.
  */
 record QueuePersister(ShareQueues queues, ShareConfigs configs, IsolationWarning isolationWarning)
         implements Persister, PartitionMetadataClient {
-    /** An offset of -1 comes with a heartbeat, any other from an administrator. */
+    /**
+     * Initializes share partitions. A start offset of -1 comes from a heartbeat, any other from an
+     * administrator.
+     */
     @Override
     public CompletableFuture<InitializeShareGroupStateResult> initializeState(
             InitializeShareGroupStateParameters request) {
@@ -126,7 +129,10 @@ record QueuePersister(ShareQueues queues, ShareConfigs configs, IsolationWarning
                                         .build());
     }
 
-    /** The coordinator's lag is what lies behind the start offset, less what is complete. */
+    /**
+     * Builds a partition's summary. The coordinator computes the lag as the offsets from the start
+     * offset to the log end, minus the completed deliveries.
+     */
     private PartitionStateSummaryData summary(
             PartitionId partition,
             Optional<TopicQueue.Position> found,
@@ -149,7 +155,9 @@ record QueuePersister(ShareQueues queues, ShareConfigs configs, IsolationWarning
                 thrown == null ? null : RefusalErrors.message(thrown));
     }
 
-    /** Asks about every partition at once; the answers are in the order of the questions. */
+    /**
+     * Runs an operation for all partitions concurrently and returns the results in request order.
+     */
     private static <P extends PartitionInfoData & PartitionIdData, A extends PartitionInfoData>
             CompletableFuture<List<TopicData<A>>> each(
                     GroupTopicPartitionData<P> asked,
@@ -202,7 +210,8 @@ record QueuePersister(ShareQueues queues, ShareConfigs configs, IsolationWarning
 
     private static UnsupportedOperationException notAsked() {
         return new UnsupportedOperationException(
-                "only Kafka's own SharePartition asks this; queues keep their state themselves");
+                "reading and writing share partition state is not supported; the queues"
+                        + " store their own state");
     }
 
     @Override

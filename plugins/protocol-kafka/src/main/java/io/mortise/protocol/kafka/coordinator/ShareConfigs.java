@@ -11,7 +11,7 @@ import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.ShareGroupAutoOffsetResetStrategy;
 import org.apache.kafka.coordinator.group.modern.share.ShareGroupConfig;
 
-/** The configs of share groups: a group's own, else the broker's. Any thread. */
+/** Resolves the configs of share groups, falling back to the broker's defaults. Thread-safe. */
 record ShareConfigs(GroupConfigManager groups, ShareGroupConfig broker, DeadLetters deadLetters) {
     ShareSettings settings(String group) {
         return groups.groupConfig(group)
@@ -36,7 +36,10 @@ record ShareConfigs(GroupConfigManager groups, ShareGroupConfig broker, DeadLett
                                         null));
     }
 
-    /** Where it begins in a partition that is new to it. */
+    /**
+     * Returns the strategy that selects the group's start offset in a partition it has not read
+     * before.
+     */
     ShareGroupAutoOffsetResetStrategy start(String group) {
         return groups.groupConfig(group)
                 .map(GroupConfig::shareAutoOffsetReset)

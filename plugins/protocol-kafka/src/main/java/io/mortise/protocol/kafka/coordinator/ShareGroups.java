@@ -31,17 +31,20 @@ public final class ShareGroups {
         this.state = state;
     }
 
-    /** Where their records are. */
+    /** Returns the queues that track the records of the share groups. */
     public ShareQueues queues() {
         return state.queues();
     }
 
-    /** Of one group, as they are now. */
+    /** Returns the current settings of a group. */
     public ShareSettings settings(String groupId) {
         return state.configs().settings(groupId);
     }
 
-    /** Membership; a group begins in a partition before any member is assigned to it. */
+    /**
+     * Handles a member's heartbeat. The group's state in a partition is initialized before the
+     * partition is assigned.
+     */
     public CompletableFuture<ShareGroupHeartbeatResponseData> heartbeat(
             GroupClient client, ShareGroupHeartbeatRequestData request) {
         return admission.shareMember(
@@ -51,13 +54,16 @@ public final class ShareGroups {
                 () -> service.shareGroupHeartbeat(client, request));
     }
 
-    /** Members and assignments. */
+    /** Describes the members and assignments of groups. */
     public CompletableFuture<List<ShareGroupDescribeResponseData.DescribedGroup>> describe(
             GroupClient client, List<String> groupIds) {
         return service.shareGroupDescribe(client, groupIds);
     }
 
-    /** Start offsets and lag of the topics named, or of all where the list is null. */
+    /**
+     * Returns the start offsets and lag of the requested topics, or of all topics if the list is
+     * null.
+     */
     public CompletableFuture<DescribeShareGroupOffsetsResponseGroup> offsets(
             GroupClient client, DescribeShareGroupOffsetsRequestGroup request) {
         return request.topics() == null
@@ -65,7 +71,7 @@ public final class ShareGroups {
                 : service.describeShareGroupOffsets(client, request);
     }
 
-    /** Sets the start offsets of a group without members, which is made if need be. */
+    /** Sets the start offsets of an empty group, creating the group if necessary. */
     public CompletableFuture<AlterShareGroupOffsetsResponseData> alterOffsets(
             GroupClient client, AlterShareGroupOffsetsRequestData request) {
         return admission.shareMember(
@@ -75,7 +81,7 @@ public final class ShareGroups {
                 () -> service.alterShareGroupOffsets(client, request.groupId(), request));
     }
 
-    /** Has a group without members forget topics. */
+    /** Deletes an empty group's offsets for the given topics. */
     public CompletableFuture<DeleteShareGroupOffsetsResponseData> deleteOffsets(
             GroupClient client, DeleteShareGroupOffsetsRequestData request) {
         return service.deleteShareGroupOffsets(client, request);

@@ -23,14 +23,14 @@ public final class StreamsGroups {
     }
 
     /**
-     * The answer to a heartbeat.
+     * The result of a heartbeat.
      *
-     * @param missingTopics internal topics of the topology that the broker is to create
+     * @param missingTopics the internal topics of the topology that the broker must create
      */
     public record Heartbeat(
             StreamsGroupHeartbeatResponseData response, Collection<CreatableTopic> missingTopics) {}
 
-    /** Membership and the assignment of tasks. */
+    /** Handles a member's heartbeat, which maintains its membership and task assignment. */
     public CompletableFuture<Heartbeat> heartbeat(
             GroupClient client, StreamsGroupHeartbeatRequestData request) {
         return admission
@@ -42,7 +42,7 @@ public final class StreamsGroups {
                 .thenApply(it -> new Heartbeat(it.data(), it.creatableTopics().values()));
     }
 
-    /** Members, topology and tasks. */
+    /** Describes the members, topology and tasks of groups. */
     public CompletableFuture<List<StreamsGroupDescribeResponseData.DescribedGroup>> describe(
             GroupClient client, List<String> groupIds) {
         return service.streamsGroupDescribe(client, groupIds);

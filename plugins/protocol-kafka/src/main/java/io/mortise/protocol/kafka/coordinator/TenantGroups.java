@@ -50,8 +50,8 @@ final class TenantGroups implements AutoCloseable {
     }
 
     /**
-     * Whether every partition was replayed. Asks the coordinator, which says so only to those who
-     * list.
+     * Returns true if all partitions are loaded. Probes with ListGroups, because the coordinator
+     * reveals its loading state only in responses.
      */
     boolean loaded() {
         if (!loaded) {

@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** {@link CoordinatorLog} in a topic of the broker. */
+/** A {@link CoordinatorLog} that is stored in a topic of the broker. */
 final class TopicCoordinatorLog implements CoordinatorLog {
     private static final int MAX_BATCH_BYTES = 1 << 20;
 
@@ -69,7 +69,7 @@ final class TopicCoordinatorLog implements CoordinatorLog {
         return result.endOffset();
     }
 
-    /** The errors that the coordinator knows what to make of. */
+    /** Maps a refusal to an error that Kafka's coordinator runtime can handle. */
     private static Errors error(Refusal refusal) {
         return switch (refusal.reason()) {
             case BUSY -> Errors.NOT_ENOUGH_REPLICAS; // the client retries
@@ -94,8 +94,8 @@ final class TopicCoordinatorLog implements CoordinatorLog {
     }
 
     /**
-     * Tells each watermark once, in order, although appends and the writer signal from their own
-     * threads.
+     * Reports each high watermark once and in order, although appending threads and the writer
+     * thread signal concurrently.
      */
     private static final class Watermark implements Partition.AdvanceListener {
         private final int tenure;

@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells the coordinator which topics a member may describe: a pattern of KIP-848 gets no other. The
- * coordinator asks nothing else of an authorizer. Any thread.
+ * Lets the group coordinator check which topics a member may describe, so that a KIP-848
+ * subscription pattern matches only those. The coordinator uses no other authorizer function.
+ * Thread-safe.
  */
 final class TopicRights implements Authorizer {
     @Override
@@ -63,7 +64,8 @@ final class TopicRights implements Authorizer {
     }
 
     private static UnsupportedOperationException noRules() {
-        return new UnsupportedOperationException("the rules are the broker's, not Kafka's");
+        return new UnsupportedOperationException(
+                "this authorizer does not manage ACLs; the broker stores the access " + "rules");
     }
 
     @Override

@@ -21,11 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One transaction coordinator per tenant. It starts with the tenant's first transactional producer,
- * and with the plugin if there has been one before: what is open has to time out. Any thread.
+ * Manages one transaction coordinator per tenant. A coordinator starts for the tenant's first
+ * transactional producer, or with the plugin if its state topic exists, so that open transactions
+ * time out. Thread-safe.
  */
 public final class TransactionCoordinators implements AutoCloseable {
-    /** Kafka's own name. */
+    /** The name of the topic, which is the same as in Kafka. */
     public static final String STATE_TOPIC = "__transaction_state";
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinators.class);
@@ -41,7 +42,7 @@ public final class TransactionCoordinators implements AutoCloseable {
     private final Map<TenantId, CompletableFuture<Transactions>> serving =
             new ConcurrentHashMap<>();
 
-    /** Those that are still recovering, too. */
+    /** All started coordinators, including those that are still recovering. */
     private final Map<TenantId, Transactions> running = new ConcurrentHashMap<>();
 
     private final Registration topics;
@@ -81,24 +82,24 @@ public final class TransactionCoordinators implements AutoCloseable {
         }
     }
 
-    /** For idempotent producers, too. */
+    /** Returns the producer id allocator, which idempotent producers also use. */
     public ProducerIds producerIds() {
         return producerIds;
     }
 
-    /** Of all tenants. */
+    /** Returns the delayed transactional records of all tenants. */
     public TransactionDelays delays() {
         return delays;
     }
 
-    /** Whether the tenant has ever had a transactional producer. */
+    /** Returns true if the tenant has ever had a transactional producer. */
     public boolean exists(TenantId tenant) {
         return context.broker().topics().find(tenant, STATE_TOPIC) != null;
     }
 
     /**
-     * The tenant's coordinator, once it serves. Fails with COORDINATOR_NOT_AVAILABLE if it cannot
-     * be started; the next call tries again.
+     * Returns the tenant's coordinator once it is ready. The future fails with
+     * COORDINATOR_NOT_AVAILABLE if the coordinator cannot start; the next call retries.
      */
     public CompletableFuture<Transactions> of(TenantId tenant) {
         CompletableFuture<Transactions> known = serving.get(tenant);
@@ -124,7 +125,8 @@ public final class TransactionCoordinators implements AutoCloseable {
                                     (_, thrown) -> serve(tenant, transactions, started, thrown));
         } catch (RuntimeException e) {
             LOG.warn(
-                    "no transactions for tenant {} yet: {}",
+                    "Cannot start the transaction coordinator of tenant {}; the next "
+                            + "transactional request retries: {}",
                     tenant,
                     String.valueOf(Errors.maybeUnwrapException(e)));
             serving.remove(tenant, started);
@@ -139,7 +141,8 @@ public final class TransactionCoordinators implements AutoCloseable {
             @Nullable Throwable failure) {
         if (failure != null) {
             LOG.warn(
-                    "tenant {}: not all partitions could be looked at for hanging transactions: {}",
+                    "Cannot check all partitions of tenant {} for hanging transactions; "
+                            + "some may remain open: {}",
                     tenant,
                     Errors.forException(failure));
         }
@@ -160,7 +163,7 @@ public final class TransactionCoordinators implements AutoCloseable {
 
     private synchronized Transactions run(Topic log) {
         if (closed) {
-            throw new IllegalStateException("the plugin stops");
+            throw new IllegalStateException("the Kafka plugin is stopping");
         }
         var transactions =
                 new Transactions(context, log, settings, groups, producerIds, delays, metrics);

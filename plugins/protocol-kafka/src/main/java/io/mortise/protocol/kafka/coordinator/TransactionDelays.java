@@ -32,9 +32,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The delayed records of transactions. They are held undecided, and released or cancelled behind
- * their partition's marker. A transaction is not complete before that, so it is done again after a
- * crash, and what is undecided of a producer is always of its present transaction. Any thread.
+ * Manages the delayed records of transactions. They are held undecided, and are released or
+ * cancelled after the partition's marker is written. A transaction completes only after that step,
+ * so the step is repeated after a crash and a producer's undecided records always belong to its
+ * current transaction. Thread-safe.
  */
 public final class TransactionDelays {
     private static final String OWNER = "kafka-transactions";
@@ -51,7 +52,10 @@ public final class TransactionDelays {
     private final Broker broker;
     private final Clock clock;
 
-    /** A future gives null where only the log knows: the batch came again, or its write failed. */
+    /**
+     * The undecided schedules of each producer and partition. A future yields null if the schedule
+     * must be looked up in the log, because the batch was a duplicate or its write failed.
+     */
     private final Map<Writer, List<CompletableFuture<@Nullable DelaySchedule>>> undecided =
             new HashMap<>();
 
@@ -93,15 +97,18 @@ public final class TransactionDelays {
         undecided.computeIfAbsent(writer, _ -> new ArrayList<>()).add(schedule);
     }
 
-    /** Completes when what the transaction has delayed in a partition is decided, durably. */
+    /**
+     * Releases or cancels a transaction's delayed records in one partition. The future completes
+     * when the decision is durable.
+     */
     CompletableFuture<Void> end(TenantId tenant, TopicPartition partition, TransactionEnd end) {
         return loaded().thenCompose(
                         _ -> decide(new Writer(tenant, partition, end.producerId()), end));
     }
 
     /**
-     * Cancels what belongs to none of a tenant's transactions, as after the restore of a backup.
-     * Before anybody is served.
+     * Cancels delayed records that belong to none of the tenant's transactions, for example after a
+     * backup is restored. Must be called before requests are served.
      */
     CompletableFuture<Void> keepOnly(TenantId tenant, Collection<TxnTransitMetadata> states) {
         Set<Writer> known = new HashSet<>();
@@ -122,7 +129,9 @@ public final class TransactionDelays {
     }
 
     /**
-     * @param end null if there is no transaction
+     * Releases or cancels the undecided records of one producer in one partition.
+     *
+     * @param end the transaction's marker, or null if there is no transaction
      */
     private CompletableFuture<Void> decide(Writer writer, @Nullable TransactionEnd end) {
         List<CompletableFuture<@Nullable DelaySchedule>> noted = notedOf(writer);
@@ -139,13 +148,16 @@ public final class TransactionDelays {
         return List.copyOf(undecided.getOrDefault(writer, List.of()));
     }
 
-    /** Only these: an attempt that ends late must not forget those of the next transaction. */
+    /**
+     * Removes the entry only if it is unchanged, so that a late attempt cannot remove the schedules
+     * of the next transaction.
+     */
     private synchronized void forget(
             Writer writer, List<CompletableFuture<@Nullable DelaySchedule>> decided) {
         undecided.remove(writer, decided);
     }
 
-    /** In the order in which they were held. */
+    /** Returns the producer's schedules in the order in which they were held. */
     private CompletableFuture<Collection<DelaySchedule>> schedules(
             Writer writer, List<CompletableFuture<@Nullable DelaySchedule>> noted) {
         SortedMap<Long, DelaySchedule> byId = new TreeMap<>();
@@ -164,7 +176,10 @@ public final class TransactionDelays {
         return completedFuture(byId.values());
     }
 
-    /** A marker of version 2 has the epoch behind its transaction's (KIP-890). */
+    /**
+     * Returns true if the marker commits the schedule. With transaction version 2, the marker's
+     * epoch is one higher than the transaction's (KIP-890).
+     */
     private static boolean commits(@Nullable TransactionEnd end, DelaySchedule schedule) {
         return end != null
                 && end.commit()
@@ -172,7 +187,10 @@ public final class TransactionDelays {
                         == schedule.producerEpoch() + (end.transactionVersion() < 2 ? 0 : 1);
     }
 
-    /** The schedule goes last: while it is there, this can be done again. */
+    /**
+     * Releases or cancels the records. The schedule is deleted last, so an interrupted attempt can
+     * be repeated.
+     */
     private CompletableFuture<?> carryOut(DelaySchedule schedule, boolean commit) {
         return all(IntStream.range(0, schedule.dueMillis().size())
                         .mapToObj(
@@ -196,7 +214,10 @@ public final class TransactionDelays {
         return broker.heldMessages().cancel(OWNER, id).toCompletableFuture();
     }
 
-    /** Completes when what an earlier run has left is noted; after a failure it is tried again. */
+    /**
+     * Loads the schedules that an earlier run left undecided. After a failure, the next call
+     * retries.
+     */
     private synchronized CompletableFuture<Void> loaded() {
         if (loaded == null || loaded.isCompletedExceptionally()) {
             loaded = find().thenAccept(this::noteAll);
@@ -208,7 +229,7 @@ public final class TransactionDelays {
         found.forEach(it -> note(it.writer(), completedFuture(it.schedule())));
     }
 
-    /** All schedules that the log has, by rising id. */
+    /** Returns all undecided schedules in the log, in ascending order of id. */
     private CompletableFuture<List<Found>> find() {
         return broker.heldMessages()
                 .undecided(OWNER)
@@ -216,7 +237,7 @@ public final class TransactionDelays {
                 .toCompletableFuture();
     }
 
-    /** Reads the schedules among {@code ids}, and passes over their records. */
+    /** Reads the schedules among {@code ids}, skipping their records. */
     private CompletionStage<List<Found>> find(List<Long> ids, int from, List<Found> found) {
         if (from == ids.size()) {
             return completedFuture(found);

@@ -27,7 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** Transactional ids as administrators ask for them (KIP-664). Any thread; futures never fail. */
+/**
+ * Lists and describes transactional ids for administrators (KIP-664). Thread-safe; futures never
+ * complete exceptionally.
+ */
 public final class TransactionListing {
     private final TransactionRuntime runtime;
     private final Clock clock;
@@ -38,7 +41,9 @@ public final class TransactionListing {
     }
 
     /**
-     * @param seesTopic which topics of the transaction are shown
+     * Describes one transactional id.
+     *
+     * @param seesTopic selects the topics to include
      */
     public CompletableFuture<DescribeTransactionsResponseData.TransactionState> describe(
             String id, Predicate<String> seesTopic) {
@@ -83,8 +88,10 @@ public final class TransactionListing {
     }
 
     /**
-     * @param seesId which ids are shown
-     * @param executor where ids are matched: a pattern may take its time
+     * Lists the transactional ids that match the request.
+     *
+     * @param seesId selects the ids to include
+     * @param executor runs the matching, because a pattern may be slow
      */
     public CompletableFuture<ListTransactionsResponseData> list(
             ListTransactionsRequestData asked, Predicate<String> seesId, Executor executor) {
@@ -103,7 +110,7 @@ public final class TransactionListing {
                 .exceptionally(thrown -> failed(Transactions.errorOf(thrown)));
     }
 
-    /** The answer of a tenant that has never had a transactional id. */
+    /** Returns the response for a tenant that has never had a transactional id. */
     public static ListTransactionsResponseData none(ListTransactionsRequestData asked) {
         return answer(asked, Map.of(), _ -> false);
     }

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Writes markers to one tenant's partitions, those of its groups' offsets included. Any thread. */
+/**
+ * Writes transaction markers to one tenant's partitions, including those of the offsets topic.
+ * Thread-safe.
+ */
 final class TransactionMarkers {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionMarkers.class);
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -49,9 +52,9 @@ final class TransactionMarkers {
     }
 
     /**
-     * Tries until the marker is durable, or the partition needs none: it was deleted, or has seen a
-     * later one. Then likewise until the records that the transaction has delayed there are
-     * decided. Fails with NOT_COORDINATOR once it is not {@code wanted} any more.
+     * Writes a marker, retrying until it is durable or unnecessary because the partition was
+     * deleted or has a later epoch. Then decides the transaction's delayed records in the
+     * partition, also with retries. Fails with NOT_COORDINATOR when {@code wanted} returns false.
      */
     CompletableFuture<Void> deliver(TopicPartition to, TransactionEnd end, BooleanSupplier wanted) {
         return new Delivery(to, end, wanted, () -> write(to, end))
@@ -102,7 +105,8 @@ final class TransactionMarkers {
                 case NONE, UNKNOWN_TOPIC_OR_PARTITION -> done.complete(null);
                 case INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED -> {
                     LOG.warn(
-                            "{} takes no marker of producer {} epoch {}: {}",
+                            "Partition {} rejected the transaction marker of producer {} with epoch"
+                                    + " {}; skipping the marker: {}",
                             to,
                             end.producerId(),
                             end.producerEpoch(),
@@ -118,8 +122,8 @@ final class TransactionMarkers {
             pauseNanos = Math.min(2 * pause, LONGEST_RETRY_NANOS);
             if (pause < LONGEST_RETRY_NANOS && pauseNanos == LONGEST_RETRY_NANOS) {
                 LOG.warn(
-                        "the transaction of producer {} waits for {}: {}; retrying without further"
-                                + " log messages",
+                        "Cannot complete the transaction of producer {} in partition {}: {}; "
+                                + "retrying without further log messages",
                         end.producerId(),
                         to,
                         error);
@@ -128,7 +132,10 @@ final class TransactionMarkers {
         }
     }
 
-    /** Tries once. Never fails: the error is the result. */
+    /**
+     * Makes one attempt to write a marker. An error is returned as the result; the future never
+     * fails.
+     */
     CompletableFuture<Errors> write(TopicPartition to, TransactionEnd end) {
         Topic topic = topics.find(tenant, to.topic());
         if (topic == null || to.partition() >= topic.partitionCount()) {
@@ -153,7 +160,9 @@ final class TransactionMarkers {
         return written;
     }
 
-    /** The group coordinator appends it, because the offsets that it holds change with it. */
+    /**
+     * Writes a marker through the group coordinator, which must also update its pending offsets.
+     */
     private CompletableFuture<Errors> toGroups(TopicPartition to, TransactionEnd end) {
         Groups coordinator = groups.find(tenant);
         return coordinator == null

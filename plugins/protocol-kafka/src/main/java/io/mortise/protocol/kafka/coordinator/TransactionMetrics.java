@@ -8,13 +8,13 @@ import io.mortise.spi.plugin.Metrics;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What operators see of the transactions of all tenants. Any thread. */
+/** The transaction metrics of all tenants. Thread-safe. */
 final class TransactionMetrics {
     private static final String ENDED = "mortise_kafka_transactions_total";
     private static final String ENDED_HELP = "Transactions that were completed";
 
     /**
-     * One partition of {@code __transaction_state} at the last look.
+     * The statistics of one partition of {@code __transaction_state} at the last sweep.
      *
      * @param oldestMillis age of the oldest unfinished transaction; 0 if there is none
      */

@@ -22,9 +22,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Carries decisions out: writes them, closes the transaction's {@link WriteGate}, and takes a
- * prepared transaction to its completion. Whoever meets a prepared one sets that going, so none
- * stays behind after a failed write or a restart. The runtime's thread unless a method says other.
+ * Executes the coordinator's decisions: builds their records, closes the transaction's {@link
+ * WriteGate} and completes prepared transactions. Any operation that finds a prepared transaction
+ * starts its completion, so none is left behind after a failed write or a restart. Runs on the
+ * coordinator thread unless a method states otherwise.
  */
 final class TransactionProgress {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionProgress.class);
@@ -35,10 +36,15 @@ final class TransactionProgress {
     private final TransactionMarkers markers;
     private final TransactionMetrics metrics;
 
-    /** By transactional id, from a transaction's first write until it is complete. */
+    /**
+     * The gate of each transactional id, from the transaction's first write until its completion.
+     */
     private final Map<String, WriteGate> gates = new ConcurrentHashMap<>();
 
-    /** By transactional id: one at a time writes markers, and nothing else happens meanwhile. */
+    /**
+     * The completion in progress for each transactional id. Only one at a time writes markers, and
+     * the id's state does not change meanwhile.
+     */
     private final Map<String, CompletableFuture<Void>> endings = new ConcurrentHashMap<>();
 
     TransactionProgress(
@@ -52,12 +58,12 @@ final class TransactionProgress {
         this.metrics = metrics;
     }
 
-    /** The gate of an id's transaction, open or not. Any thread. */
+    /** Returns the gate of the id's transaction, whether open or closed, or null. Thread-safe. */
     @Nullable WriteGate gate(String id) {
         return gates.get(id);
     }
 
-    /** The open gate of a producer whose transaction is ongoing. */
+    /** Returns an open gate for the producer's ongoing transaction, creating it if necessary. */
     WriteGate open(TransactionalProducer producer) {
         return gates.compute(
                 producer.transactionalId(),
@@ -67,7 +73,10 @@ final class TransactionProgress {
                                 : new WriteGate(producer, known));
     }
 
-    /** The partition is not led here any more: its producers have to ask again. Any thread. */
+    /**
+     * Closes the gates of a state partition that this node no longer leads, so that its producers
+     * must be verified again. Thread-safe.
+     */
     void closeGates(int partition) {
         gates.forEach(
                 (id, gate) -> {
@@ -78,17 +87,18 @@ final class TransactionProgress {
     }
 
     /**
-     * Completes, never exceptionally, when the id's prepared transaction is complete or an attempt
-     * at that has failed; null if none is being ended. Any thread.
+     * Returns a future that completes normally when the attempt to complete the id's prepared
+     * transaction succeeds or fails, or null if no attempt is in progress. Thread-safe.
      */
     @Nullable CompletableFuture<Void> ending(String id) {
         return endings.get(id);
     }
 
     /**
-     * The records of a step from {@code state} to {@code next}, which the caller has written.
+     * Returns the records that the caller must write for the transition from {@code state} to
+     * {@code next}. Starts completing the transaction if it is prepared.
      *
-     * @param next null if nothing changes
+     * @param next the new state, or null if nothing changes
      */
     List<CoordinatorRecord> step(
             String id, @Nullable TxnTransitMetadata state, @Nullable TxnTransitMetadata next) {
@@ -107,7 +117,7 @@ final class TransactionProgress {
         }
         int partition = runtime.partitionFor(id);
         int epoch = runtime.epoch(partition);
-        // The read follows the decision, and completes when that is durable.
+        // The read is queued after the decision and completes when the decision is durable.
         var _ =
                 runtime.read(partition, shard -> Optional.ofNullable(shard.state(id)))
                         .thenApply(
@@ -126,7 +136,9 @@ final class TransactionProgress {
                         .exceptionally(thrown -> failed(id, ending, thrown));
     }
 
-    /** Completes when nobody writes in the id's transaction any more. */
+    /**
+     * Closes the id's gate. The future completes when no write of the transaction is in progress.
+     */
     private CompletableFuture<Void> closeGate(String id) {
         WriteGate gate = gates.get(id);
         return gate == null ? DONE : gate.close();
@@ -163,7 +175,8 @@ final class TransactionProgress {
                 .add(1);
         gates.remove(id);
         endings.remove(id);
-        // Who waits goes on right behind this: the next transaction begins in the same write.
+        // Waiting requests are queued directly after this operation, so the next transaction begins
+        // in the same write.
         ending.complete(null);
         return new CoordinatorResult<>(
                 List.of(TransactionRecords.record(id, rules.complete(state))));
@@ -171,7 +184,7 @@ final class TransactionProgress {
 
     private @Nullable Void failed(String id, CompletableFuture<Void> ending, Throwable thrown) {
         if (Errors.forException(thrown) == Errors.UNKNOWN_SERVER_ERROR) {
-            LOG.error("ending a transaction failed; it will be tried again", thrown);
+            LOG.error("Cannot complete a prepared transaction; the coordinator will retry", thrown);
         }
         endings.remove(id, ending);
         ending.complete(null);

@@ -23,13 +23,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The state of a transactional id as a record of {@code __transaction_state}, in Kafka's form. */
+/**
+ * Converts the state of a transactional id to and from Kafka's record format for {@code
+ * __transaction_state}.
+ */
 final class TransactionRecords {
     private static final short VALUE_VERSION = 1;
 
     /**
-     * Our one addition, which Kafka's tools pass over: the epoch before the last increase. With it
-     * a producer that repeats InitProducerId across a restart of the broker is not fenced.
+     * The tag of the only field that Mortise adds: the epoch before the last increase. Kafka's
+     * tools ignore it. It prevents fencing a producer that retries InitProducerId across a broker
+     * restart.
      */
     private static final int LAST_EPOCH_TAG = 10_000;
 
@@ -77,14 +81,14 @@ final class TransactionRecords {
         return ((TransactionLogKey) record.key()).transactionalId();
     }
 
-    /** Null of a tombstone. */
+    /** Decodes the state in a record, or returns null for a tombstone. */
     static @Nullable TxnTransitMetadata state(CoordinatorRecord record) {
         if (record.value() == null) {
             return null;
         }
         var value = (TransactionLogValue) record.value().message();
         var partitions = new HashSet<TopicPartition>();
-        var topics = value.transactionPartitions(); // null where Kafka has written none
+        var topics = value.transactionPartitions(); // null if Kafka wrote no partitions
         for (var topic :
                 Objects.requireNonNullElse(
                         topics, List.<TransactionLogValue.PartitionsSchema>of())) {

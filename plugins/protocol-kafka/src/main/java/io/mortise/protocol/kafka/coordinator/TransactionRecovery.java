@@ -21,19 +21,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compares the partitions with {@code __transaction_state} before anybody is served. They differ
- * after the restore of a backup, which has copied them at different moments, and where a topic of
- * weak durability has lost a marker. Any thread.
+ * Compares the partitions with {@code __transaction_state} before requests are served. They can
+ * differ after a backup that copied them at different times is restored, or if a topic with weak
+ * durability lost a marker. Thread-safe.
  */
 final class TransactionRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(TransactionRecovery.class);
 
     /**
-     * What has to be mended.
+     * The inconsistencies to repair.
      *
-     * @param aborts of transactions that are open in a partition, and that no coordinator would end
-     * @param overtaken transactional ids of whose producer a partition knows a later epoch: it
-     *     would refuse the epochs that come next
+     * @param aborts markers for transactions that are open in a partition and that the coordinator
+     *     would never end
+     * @param overtaken transactional ids whose producer has a later epoch in a partition, which
+     *     would therefore refuse the next epochs
      */
     record Findings(List<Abort> aborts, Set<String> overtaken) {}
 
@@ -49,8 +50,10 @@ final class TransactionRecovery {
     }
 
     /**
-     * @param states of all transactional ids of the tenant
-     * @param topics all of the tenant; partitions that are not open are passed over
+     * Finds the inconsistencies of one tenant.
+     *
+     * @param states the states of all transactional ids of the tenant
+     * @param topics all topics of the tenant; partitions that are not open are skipped
      */
     static Findings compare(Map<String, TxnTransitMetadata> states, Collection<Topic> topics) {
         var recovery = new TransactionRecovery(states);
@@ -66,7 +69,10 @@ final class TransactionRecovery {
         return recovery.findings;
     }
 
-    /** The marker that aborts what a producer has open in one partition, and changes no epoch. */
+    /**
+     * Returns a marker that aborts the producer's open transaction in one partition without
+     * changing an epoch.
+     */
     static TransactionEnd abortOf(Partition.Producer producer) {
         return new TransactionEnd(
                 producer.id(),
@@ -76,7 +82,10 @@ final class TransactionRecovery {
                 0);
     }
 
-    /** Whether the open transaction is a Kafka client's: the broker's own number no batches. */
+    /**
+     * Returns true if the producer has an open transaction of a Kafka client. The broker's own
+     * transactions have no sequence numbers.
+     */
     static boolean openByClient(TopicPartition partition, Partition.Producer producer) {
         return producer.transactionStartOffset() >= 0
                 && (producer.lastSequence() >= 0
@@ -92,8 +101,8 @@ final class TransactionRecovery {
         if (openByClient(partition, producer)
                 && (state == null || !willEnd(state, partition, producer))) {
             LOG.warn(
-                    "{}: the transaction of producer {} from offset {} on is aborted: its"
-                            + " coordinator does not know it",
+                    "Partition {}: aborting the transaction of producer {} that starts at "
+                            + "offset {}, because the coordinator has no record of it",
                     partition,
                     producer.id(),
                     producer.transactionStartOffset());

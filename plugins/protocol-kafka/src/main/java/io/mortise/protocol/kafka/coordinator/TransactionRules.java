@@ -21,17 +21,17 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What a request does to a transactional id (KIP-98, 360, 890). Decides only; the transitions
- * themselves are those of Kafka's {@link TransactionMetadata}.
+ * Decides how a request changes the state of a transactional id (KIP-98, KIP-360, KIP-890). Writes
+ * nothing; Kafka's {@link TransactionMetadata} computes the transitions.
  */
 final class TransactionRules {
     private static final long NO_ID = RecordBatch.NO_PRODUCER_ID;
     private static final short NO_EPOCH = RecordBatch.NO_PRODUCER_EPOCH;
 
-    /** To be asked again when the transaction that is being ended is complete. */
+    /** The request must be retried after the prepared transaction completes. */
     private static final Decision AFTER_THE_END = refuse(Errors.CONCURRENT_TRANSACTIONS);
 
-    /** To be asked again when there are producer ids. */
+    /** The request must be retried when producer ids are available. */
     private static final Decision WITHOUT_IDS = refuse(Errors.COORDINATOR_LOAD_IN_PROGRESS);
 
     private static final Decision FENCED = refuse(Errors.PRODUCER_FENCED);
@@ -39,8 +39,10 @@ final class TransactionRules {
     private static final Decision INVALID = refuse(Errors.INVALID_TXN_STATE);
 
     /**
-     * @param next what is to be written; null for nothing
-     * @param outcome what the client hears once that is durable
+     * The result of applying a rule.
+     *
+     * @param next the state to write, or null if it is unchanged
+     * @param outcome the result for the client once the state is durable
      */
     record Decision(@Nullable TxnTransitMetadata next, Outcome outcome) {}
 
@@ -48,14 +50,16 @@ final class TransactionRules {
     private final LongSupplier producerIds;
 
     /**
-     * @param producerIds as {@link ProducerIds#poll}
+     * Creates the rules.
+     *
+     * @param producerIds supplies ids as {@link ProducerIds#poll} does
      */
     TransactionRules(Clock clock, LongSupplier producerIds) {
         this.clock = clock;
         this.producerIds = producerIds;
     }
 
-    /** Whether its end is decided, and markers are due. */
+    /** Returns true if the commit or abort is decided and the markers have yet to be completed. */
     static boolean prepared(TxnTransitMetadata state) {
         return state.txnState() == TransactionState.PREPARE_COMMIT
                 || state.txnState() == TransactionState.PREPARE_ABORT;
@@ -69,7 +73,10 @@ final class TransactionRules {
         return ongoing(state) || prepared(state);
     }
 
-    /** InitProducerId: fences whoever had the id before, and aborts what it left open. */
+    /**
+     * Handles InitProducerId: fences the previous producer with this id and aborts its open
+     * transaction.
+     */
     Decision init(
             @Nullable TxnTransitMetadata state, TransactionalProducer asker, int timeoutMillis) {
         if (state == null) {
@@ -85,7 +92,7 @@ final class TransactionRules {
             return abort(state);
         }
         if (asker.id() != NO_ID && asker.epoch() != state.producerEpoch()) {
-            return keep(state); // asks again, or hears only now that its transaction timed out
+            return keep(state); // a retry, or the producer's transaction timed out
         }
         if (!TransactionMetadata.isEpochExhausted(state.producerEpoch())) {
             return nextEpoch(state, asker.epoch(), timeoutMillis);
@@ -99,7 +106,10 @@ final class TransactionRules {
                                         id, timeoutMillis, now(), asker.id() != NO_ID));
     }
 
-    /** KIP-360: it has the epoch, or had the last one and nobody has used the next. */
+    /**
+     * Returns true if the producer has the current epoch, or has the previous one and the current
+     * one is unused (KIP-360).
+     */
     private static boolean mayGoOn(TxnTransitMetadata state, TransactionalProducer asker) {
         boolean last = asker.epoch() == state.lastProducerEpoch() && !ongoing(state);
         return asker.id() == state.producerId()
@@ -107,7 +117,10 @@ final class TransactionRules {
                 : last && rotatedAway(state, asker);
     }
 
-    /** Its epochs were used up, and the id has had another producer id since the last change. */
+    /**
+     * Returns true if the producer exhausted its epochs and the last change assigned a new producer
+     * id.
+     */
     private static boolean rotatedAway(TxnTransitMetadata state, TransactionalProducer asker) {
         return asker.id() == state.prevProducerId()
                 && TransactionMetadata.isEpochExhausted(asker.epoch())
@@ -119,7 +132,7 @@ final class TransactionRules {
         return change(kafka(state).prepareIncrementProducerEpoch(timeoutMillis, known, now()));
     }
 
-    /** Makes partitions part of the transaction, which begins with the first. */
+    /** Adds partitions to the transaction. The first partition starts the transaction. */
     Decision enlist(
             @Nullable TxnTransitMetadata state,
             TransactionalProducer asker,
@@ -133,7 +146,10 @@ final class TransactionRules {
                 : verified;
     }
 
-    /** Whether partitions are part of the transaction; TRANSACTION_ABORTABLE if one is not. */
+    /**
+     * Verifies that the partitions belong to the transaction. The outcome is TRANSACTION_ABORTABLE
+     * if one does not.
+     */
     Decision verify(
             @Nullable TxnTransitMetadata state,
             TransactionalProducer asker,
@@ -142,7 +158,7 @@ final class TransactionRules {
             return UNKNOWN;
         }
         if (asker.id() == state.nextProducerId() && prepared(state)) {
-            return AFTER_THE_END; // EndTxn has told it the id that it gets then
+            return AFTER_THE_END; // the producer already has its next id from EndTxn
         }
         if (asker.id() != state.producerId()) {
             return rotatedAway(state, asker) ? FENCED : UNKNOWN;
@@ -157,7 +173,10 @@ final class TransactionRules {
         return enlisted ? keep(state) : refuse(Errors.TRANSACTION_ABORTABLE);
     }
 
-    /** EndTxn. With version 2 the answer has the id and epoch of the next transaction. */
+    /**
+     * Handles EndTxn. With transaction version 2, the outcome has the producer id and epoch of the
+     * next transaction.
+     */
     Decision end(
             @Nullable TxnTransitMetadata state,
             TransactionalProducer asker,
@@ -179,8 +198,9 @@ final class TransactionRules {
                                 ? TransactionState.COMPLETE_COMMIT
                                 : TransactionState.COMPLETE_ABORT);
         if (rotated || asker.epoch() != state.producerEpoch()) {
-            // Who commits what has timed out is fenced: Kafka Streams recovers from that. A commit
-            // may be repeated in version 1, as Flink does when it goes on from a checkpoint.
+            // A producer that commits a timed-out transaction is fenced; Kafka Streams recovers
+            // from that. In version 1 a commit may be repeated, as Flink does when it resumes from
+            // a checkpoint.
             boolean again =
                     state.clientTransactionVersion().supportsEpochBump()
                             && (rotated || asker.epoch() + 1 == state.producerEpoch())
@@ -194,8 +214,8 @@ final class TransactionRules {
     }
 
     /**
-     * Aborts what is open and fences its producer, who is not asked. The outcome is
-     * CONCURRENT_TRANSACTIONS until nothing is unfinished.
+     * Aborts the open transaction on the broker's initiative and fences its producer. The outcome
+     * is CONCURRENT_TRANSACTIONS until the transaction is complete.
      */
     Decision abort(@Nullable TxnTransitMetadata state) {
         if (state == null) {
@@ -208,7 +228,7 @@ final class TransactionRules {
         return next == null ? WITHOUT_IDS : new Decision(next, AFTER_THE_END.outcome());
     }
 
-    /** As {@link #abort}, but a transaction that began after {@code seen} is left alone. */
+    /** Like {@link #abort}, but does not abort a transaction that began after {@code seen}. */
     Decision abortIfStill(@Nullable TxnTransitMetadata state, TxnTransitMetadata seen) {
         if (state == null || !ongoing(state)) {
             return abort(state);
@@ -238,7 +258,7 @@ final class TransactionRules {
                 : change(next);
     }
 
-    /** Every marker of a prepared transaction is durable. */
+    /** Returns the completed state of a prepared transaction whose markers are all durable. */
     TxnTransitMetadata complete(TxnTransitMetadata state) {
         return kafka(state).prepareComplete(now());
     }
@@ -275,7 +295,7 @@ final class TransactionRules {
                 TransactionVersion.TV_0);
     }
 
-    /** A copy that is good for one transition. */
+    /** Returns a mutable copy of the state, for computing one transition. */
     private static TransactionMetadata kafka(TxnTransitMetadata state) {
         return new TransactionMetadata(
                 "",

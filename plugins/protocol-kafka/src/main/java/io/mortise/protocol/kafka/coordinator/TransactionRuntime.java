@@ -38,12 +38,12 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Kafka's {@link CoordinatorRuntime} over one {@code __transaction_state}: operations run one after
- * the other on its thread, and complete there when all that they have seen or written is durable.
- * Any thread.
+ * Runs Kafka's {@link CoordinatorRuntime} on one {@code __transaction_state} topic. Operations run
+ * sequentially on the coordinator thread, and complete there when everything they read or wrote is
+ * durable. Thread-safe.
  */
 final class TransactionRuntime implements Elected, AutoCloseable {
-    /** Of a partition that is not led here. */
+    /** The epoch of a partition that this node does not lead. */
     static final int NOT_LEADING = -1;
 
     private static final String NAME = "kafka-transactions";
@@ -55,7 +55,10 @@ final class TransactionRuntime implements Elected, AutoCloseable {
     private final CoordinatorRuntime<TransactionShard, CoordinatorRecord> runtime;
     private final AtomicIntegerArray epochs;
 
-    /** Starts threads: the caller's context class loader must be the plugin's. */
+    /**
+     * Creates the runtime and starts its threads. The caller's context class loader must be the
+     * plugin's.
+     */
     TransactionRuntime(CoordinatorLog log, Scheduler scheduler, Clock clock) {
         writer = new LogPartitionWriter(log);
         epochs = new AtomicIntegerArray(log.partitions());
@@ -92,7 +95,7 @@ final class TransactionRuntime implements Elected, AutoCloseable {
         return epochs.length();
     }
 
-    /** The partition that holds a transactional id, as in Kafka. */
+    /** Returns the partition that stores a transactional id, computed as in Kafka. */
     int partitionFor(String id) {
         return Utils.abs(id.hashCode()) % partitions();
     }
@@ -102,20 +105,26 @@ final class TransactionRuntime implements Elected, AutoCloseable {
         return epochs.get(partition);
     }
 
-    /** Fails with Kafka's exceptions, as while the partition is loaded or not led here. */
+    /**
+     * Schedules a write operation. The future fails with a Kafka exception, for example while the
+     * partition is loading or this node is not its leader.
+     */
     <T> CompletableFuture<T> write(
             int partition,
             Function<TransactionShard, CoordinatorResult<T, CoordinatorRecord>> operation) {
         return runtime.scheduleWriteOperation("transaction", named(partition), operation::apply);
     }
 
-    /** As {@link #write}, of an operation that changes nothing. */
+    /** Like {@link #write}, but for a read-only operation. */
     <T> CompletableFuture<T> read(int partition, Function<TransactionShard, T> operation) {
         return write(
                 partition, shard -> new CoordinatorResult<>(List.of(), operation.apply(shard)));
     }
 
-    /** The states that {@code wanted} takes, of all partitions that are led here, by id. */
+    /**
+     * Returns the states that match {@code wanted} in all partitions that this node leads, by
+     * transactional id.
+     */
     CompletableFuture<Map<String, TxnTransitMetadata>> select(
             Predicate<TxnTransitMetadata> wanted) {
         Map<String, TxnTransitMetadata> found = new ConcurrentHashMap<>();
@@ -165,12 +174,12 @@ final class TransactionRuntime implements Elected, AutoCloseable {
         metrics.close();
     }
 
-    /** What is worth knowing is in {@link TransactionMetrics}. */
+    /** A no-op implementation; {@link TransactionMetrics} provides the transaction metrics. */
     private static final class NoShardMetrics extends CoordinatorMetrics {
         @Override
         public CoordinatorMetricsShard newMetricsShard(
                 SnapshotRegistry snapshots, TopicPartition partition) {
-            throw new UnsupportedOperationException("no shard asks for metrics");
+            throw new UnsupportedOperationException("transaction shards do not support metrics");
         }
 
         @Override

@@ -8,14 +8,14 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.plugin.PluginConfig;
 
 /**
- * Settings of the transaction coordinator.
+ * The settings of the transaction coordinator.
  *
- * @param partitions of {@code __transaction_state} where it does not exist yet
- * @param maxTimeoutMillis longest time-out that a producer may ask for
- * @param idExpirationMillis how long a transactional id without a transaction is remembered
+ * @param partitions the partition count with which {@code __transaction_state} is created
+ * @param maxTimeoutMillis the maximum transaction timeout that a producer may request
+ * @param idExpirationMillis how long an inactive transactional id is retained
  */
 public record TransactionSettings(int partitions, long maxTimeoutMillis, long idExpirationMillis) {
-    /** Reads the plugin's settings; one that is not positive is refused. */
+    /** Reads the plugin's settings, refusing any value that is not positive. */
     public static TransactionSettings of(PluginConfig config) {
         return new TransactionSettings(
                 Math.toIntExact(positive(config, "transaction.state.log.num.partitions")),

@@ -23,14 +23,15 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The transactional ids of one partition of {@code __transaction_state}. Only the replay of a
- * record changes it, and Kafka's runtime takes back what fails to be written. The runtime's thread.
+ * The transactional ids of one partition of {@code __transaction_state}. The state changes only by
+ * replaying records, and Kafka's runtime rolls back changes whose write fails. Confined to the
+ * coordinator thread.
  */
 final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
-    /** Values are never changed, and may be handed to other threads. */
+    /** The state of each id. The values are never modified and may be shared with other threads. */
     private final TimelineHashMap<String, TxnTransitMetadata> states;
 
-    /** Those with a transaction that is not complete. */
+    /** The ids that have an ongoing or prepared transaction. */
     private final TimelineHashSet<String> unfinished;
 
     private TransactionShard(SnapshotRegistry snapshots) {
@@ -42,12 +43,12 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         return states.get(id);
     }
 
-    /** A view, not to be changed. */
+    /** Returns the states by id. The caller must not modify the map. */
     Map<String, TxnTransitMetadata> states() {
         return states;
     }
 
-    /** A view, not to be changed. */
+    /** Returns the ids with an incomplete transaction. The caller must not modify the set. */
     Set<String> unfinished() {
         return unfinished;
     }
@@ -69,7 +70,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         }
     }
 
-    /** Of all that the runtime offers, a shard needs the snapshots only. */
+    /** Builds a shard, which needs only the snapshot registry from the runtime. */
     static final class Builder
             implements CoordinatorShardBuilder<TransactionShard, CoordinatorRecord> {
         private @Nullable SnapshotRegistry snapshots;

@@ -21,16 +21,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What happens without a request: transactions that are too old are aborted, prepared ones taken up
- * again, and transactional ids that nobody uses forgotten.
+ * A periodic task that aborts timed-out transactions, resumes the completion of prepared ones and
+ * expires unused transactional ids.
  */
 final class TransactionSweep implements Runnable {
-    /** Between two runs; a transaction outlives its time-out by so much at most. */
+    /**
+     * The interval between runs, and therefore the maximum delay in detecting a transaction
+     * timeout.
+     */
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionSweep.class);
 
-    /** Looking for unused ids means looking at all of them. */
+    /** The maximum interval between checks for unused ids. Each check scans all ids. */
     private static final long LONGEST_EXPIRY_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private final TransactionRuntime runtime;
@@ -58,12 +61,12 @@ final class TransactionSweep implements Runnable {
         this.census = new AtomicReferenceArray<>(runtime.partitions());
     }
 
-    /** Of each partition, as the last run found it. Any thread. */
+    /** Returns the statistics of each partition from the last run. Thread-safe. */
     Stream<Census> census() {
         return IntStream.range(0, census.length()).mapToObj(census::get).filter(Objects::nonNull);
     }
 
-    /** One run at a time. */
+    /** Sweeps all partitions. Must not be called concurrently. */
     @Override
     public void run() {
         long now = clock.wallMillis();
@@ -77,7 +80,7 @@ final class TransactionSweep implements Runnable {
             int partition = i;
             var _ =
                     runtime.write(partition, shard -> sweep(shard, now, expire))
-                            .exceptionally(_ -> Census.NOTHING) // loading, or not led here
+                            .exceptionally(_ -> Census.NOTHING) // loading, or not the leader
                             .thenAccept(found -> census.set(partition, found));
         }
     }
@@ -95,8 +98,8 @@ final class TransactionSweep implements Runnable {
             if (aborted != null) {
                 metrics.timedOut.add(1);
                 LOG.info(
-                        "the transaction of producer {} is aborted: it is open for more than its"
-                                + " transaction.timeout.ms of {}",
+                        "Aborting the transaction of producer {} because it exceeded its "
+                                + "transaction.timeout.ms of {}",
                         state.producerId(),
                         state.txnTimeoutMs());
             }
@@ -114,6 +117,6 @@ final class TransactionSweep implements Runnable {
                             });
         }
         var found = new Census(shard.states().size(), shard.unfinished().size(), oldestMillis);
-        return new CoordinatorResult<>(records, found, null, true, false); // in several batches
+        return new CoordinatorResult<>(records, found, null, true, false); // not atomic
     }
 }

@@ -3,5 +3,7 @@
 
 package io.mortise.protocol.kafka.coordinator;
 
-/** Who a producer says it is; id and epoch are -1 where it has none yet. */
+/**
+ * The identity that a transactional producer claims. The id and epoch are -1 if it has none yet.
+ */
 public record TransactionalProducer(String transactionalId, long id, short epoch) {}

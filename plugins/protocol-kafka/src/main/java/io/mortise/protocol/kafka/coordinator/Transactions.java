@@ -38,32 +38,35 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The transaction coordinator of one tenant. Any thread. Futures complete on the coordinator's
- * thread, when what they tell is durable; errors are in the outcomes, as Kafka spells them.
+ * The transaction coordinator of one tenant. Thread-safe. Futures complete on the coordinator
+ * thread when their result is durable; errors are reported as Kafka error codes in the outcomes.
  *
- * <p>Where Kafka answers CONCURRENT_TRANSACTIONS and has the client ask again after a pause, this
- * lets the request wait for the markers of the transaction before.
+ * <p>Where Kafka returns CONCURRENT_TRANSACTIONS and the client retries after a backoff, this
+ * coordinator lets the request wait for the markers of the previous transaction.
  */
 public final class Transactions implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
 
-    /** How long a request waits for markers, producer ids or a partition that is being loaded. */
+    /**
+     * The maximum time that a request waits for markers, producer ids or a partition that is
+     * loading.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** How a request ended, and what the producer is to call itself from now on. */
+    /** The result of a request, with the producer id and epoch that the producer must use next. */
     public record Outcome(Errors error, long producerId, short producerEpoch) {
-        /** With neither id nor epoch. */
+        /** Returns an outcome without a producer id or epoch. */
         public static Outcome failed(Errors error) {
             return new Outcome(error, RecordBatch.NO_PRODUCER_ID, RecordBatch.NO_PRODUCER_EPOCH);
         }
     }
 
     /**
-     * Whether a producer may write.
+     * The result of checking whether a producer may write.
      *
-     * @param gate entered, and to be left by the receiver; null unless the error is NONE
+     * @param gate the entered gate, which the caller must leave; null unless the error is NONE
      */
     public record Admission(Errors error, @Nullable WriteGate gate) {}
 
@@ -83,7 +86,10 @@ public final class Transactions implements AutoCloseable {
     private @Nullable Registration sweeps;
     private volatile boolean closed;
 
-    /** Starts threads and loads {@code log}: the context class loader must be the plugin's. */
+    /**
+     * Starts the coordinator's threads and loads {@code log}. The context class loader must be the
+     * plugin's.
+     */
     Transactions(
             ProtocolContext context,
             Topic log,
@@ -125,7 +131,7 @@ public final class Transactions implements AutoCloseable {
 
     // Producers.
 
-    /** InitProducerId. */
+    /** Handles InitProducerId for a transactional producer. */
     public CompletableFuture<Outcome> init(TransactionalProducer producer, int timeoutMillis) {
         if (producer.transactionalId().isEmpty() || (producer.id() < 0) != (producer.epoch() < 0)) {
             return CompletableFuture.completedFuture(Outcome.failed(Errors.INVALID_REQUEST));
@@ -142,7 +148,10 @@ public final class Transactions implements AutoCloseable {
                                 : rules.init(state, producer, timeoutMillis));
     }
 
-    /** AddPartitionsToTxn and AddOffsetsToTxn, which producers of version 1 send. */
+    /**
+     * Handles AddPartitionsToTxn and AddOffsetsToTxn, which producers send with transaction version
+     * 1.
+     */
     public CompletableFuture<Outcome> enlist(
             TransactionalProducer producer, Collection<TopicPartition> partitions) {
         return enlist(producer, partitions, TransactionVersion.TV_1);
@@ -156,15 +165,18 @@ public final class Transactions implements AutoCloseable {
                 producer, partitions, state -> rules.enlist(state, producer, partitions, version));
     }
 
-    /** Whether all partitions are enlisted: TRANSACTION_ABORTABLE if not. */
+    /**
+     * Verifies that all partitions belong to the transaction. The outcome is TRANSACTION_ABORTABLE
+     * otherwise.
+     */
     public CompletableFuture<Outcome> verify(
             TransactionalProducer producer, Collection<TopicPartition> partitions) {
         return pass(producer, partitions, state -> rules.verify(state, producer, partitions));
     }
 
     /**
-     * The quick way of {@link #admit}: the gate, entered, if the partitions are known to be
-     * enlisted; otherwise null.
+     * The fast path of {@link #admit}. Enters and returns the gate if the partitions are known to
+     * belong to the transaction, otherwise returns null.
      */
     private @Nullable WriteGate enter(
             TransactionalProducer producer, Collection<TopicPartition> partitions) {
@@ -173,9 +185,10 @@ public final class Transactions implements AutoCloseable {
     }
 
     /**
-     * Lets a producer write to partitions of its transaction.
+     * Admits a producer's writes to partitions of its transaction.
      *
-     * @param enlist whether they become part of it by this (version 2), or have to be already
+     * @param enlist true to add the partitions (transaction version 2), false if they must already
+     *     belong to the transaction
      */
     public CompletableFuture<Admission> admit(
             TransactionalProducer producer, Collection<TopicPartition> partitions, boolean enlist) {
@@ -192,14 +205,17 @@ public final class Transactions implements AutoCloseable {
                     if (outcome.error() != Errors.NONE) {
                         return new Admission(outcome.error(), null);
                     }
-                    WriteGate entered = enter(producer, partitions); // unless it has just ended
+                    WriteGate entered =
+                            enter(producer, partitions); // null if the transaction has just ended
                     return new Admission(
                             entered == null ? Errors.CONCURRENT_TRANSACTIONS : Errors.NONE,
                             entered);
                 });
     }
 
-    /** As {@link #decide}; if the rule agrees, the transaction's gate admits the partitions. */
+    /**
+     * Like {@link #decide}, but on success also opens the transaction's gate for the partitions.
+     */
     private CompletableFuture<Outcome> pass(
             TransactionalProducer producer,
             Collection<TopicPartition> partitions,
@@ -224,9 +240,10 @@ public final class Transactions implements AutoCloseable {
     }
 
     /**
-     * EndTxn: answered when the decision is durable; the markers follow.
+     * Handles EndTxn. The future completes when the decision is durable; the markers are written
+     * afterwards.
      *
-     * @param raisesEpoch whether the producer keeps to version 2 (KIP-890)
+     * @param raisesEpoch whether the producer uses transaction version 2 (KIP-890)
      */
     public CompletableFuture<Outcome> end(
             TransactionalProducer producer, boolean commit, boolean raisesEpoch) {
@@ -243,14 +260,17 @@ public final class Transactions implements AutoCloseable {
         return question.answer;
     }
 
-    /** A rule that is applied to an id's state, again while the answer would be "later". */
+    /**
+     * Applies a rule to the state of a transactional id, retrying until a deadline while the
+     * outcome is a temporary error.
+     */
     private final class Question implements Runnable {
         private final CompletableFuture<Outcome> answer = new CompletableFuture<>();
         private final long deadlineNanos = clock.nanoTime() + PATIENCE_NANOS;
         private final String id;
         private final Function<@Nullable TxnTransitMetadata, Decision> rule;
 
-        /** What the last try has to wait for. */
+        /** The transaction completion that the last attempt must wait for, or null. */
         private volatile @Nullable CompletableFuture<Void> ending;
 
         Question(String id, Function<@Nullable TxnTransitMetadata, Decision> rule) {
@@ -297,13 +317,19 @@ public final class Transactions implements AutoCloseable {
         }
     }
 
-    /** What a client is told of a failure of the runtime; it looks for its coordinator again. */
+    /**
+     * Maps a runtime failure to the error for the client. Most errors make the client look up its
+     * coordinator again.
+     */
     public static Errors errorOf(Throwable thrown) {
         Errors error = Errors.forException(thrown);
         return switch (error) {
             case COORDINATOR_LOAD_IN_PROGRESS, NOT_COORDINATOR -> error;
             case UNKNOWN_SERVER_ERROR, MESSAGE_TOO_LARGE -> {
-                LOG.error("the transaction coordinator failed", thrown);
+                LOG.error(
+                        "Unexpected error in the transaction coordinator; the request fails "
+                                + "with UNKNOWN_SERVER_ERROR",
+                        thrown);
                 yield Errors.UNKNOWN_SERVER_ERROR;
             }
             default -> Errors.COORDINATOR_NOT_AVAILABLE;
@@ -312,15 +338,15 @@ public final class Transactions implements AutoCloseable {
 
     // Administration.
 
-    /** For DescribeTransactions and ListTransactions. */
+    /** Returns the view that serves DescribeTransactions and ListTransactions. */
     public TransactionListing listing() {
         return new TransactionListing(runtime, clock);
     }
 
     /**
-     * Aborts what a producer has open in a partition. If that belongs to a transaction that is
-     * known here, all of it ends, and one that is decided already ends as it was decided. The
-     * broker's own transactions, as of a source connector, are not touched: INVALID_TXN_STATE.
+     * Aborts a producer's open transaction in a partition. If this coordinator knows the
+     * transaction, it ends in all partitions, and an existing decision is kept. The broker's own
+     * transactions, such as a source connector's, are refused with INVALID_TXN_STATE.
      */
     public CompletableFuture<Errors> abort(Partition partition, long producerId) {
         var name = new TopicPartition(partition.topic().name(), partition.index());
@@ -356,13 +382,14 @@ public final class Transactions implements AutoCloseable {
     // Start and stop.
 
     /**
-     * Waits until the log is loaded and mends what {@link TransactionRecovery} finds, as far as
-     * that goes in half a minute. Before anybody is served.
+     * Waits until the state log is loaded and repairs the inconsistencies that {@link
+     * TransactionRecovery} finds, retrying markers for up to 30 seconds. Must be called before
+     * requests are served.
      */
     CompletableFuture<Void> recover() {
         if (IntStream.range(0, runtime.partitions())
                 .anyMatch(it -> runtime.epoch(it) == TransactionRuntime.NOT_LEADING)) {
-            // What is not known here may be known elsewhere.
+            // Another node may know the transactions that this node does not.
             return CompletableFuture.completedFuture(null);
         }
         Collection<Topic> all = topics.all(tenant);
@@ -405,7 +432,10 @@ public final class Transactions implements AutoCloseable {
                                                 .toArray(CompletableFuture<?>[]::new)));
     }
 
-    /** Ends its transaction; its next producer gets a new producer id. */
+    /**
+     * Aborts the id's transaction and deletes its state, so that its next producer gets a new
+     * producer id.
+     */
     private CompletableFuture<Void> forget(String id) {
         return decide(id, rules::abort)
                 .thenCompose(
@@ -421,7 +451,7 @@ public final class Transactions implements AutoCloseable {
                                                                                 .tombstone(id)))));
     }
 
-    /** From now on time-outs hold, and what was prepared before the start is completed. */
+    /** Starts enforcing timeouts and completing transactions that were prepared before startup. */
     synchronized void startSweeps() {
         if (!closed) {
             sweep.run();
@@ -433,7 +463,7 @@ public final class Transactions implements AutoCloseable {
         return sweep.census();
     }
 
-    /** What is open stays open: the next start goes on with it. */
+    /** Stops the coordinator. Open transactions remain open and are resumed at the next start. */
     @Override
     public void close() {
         synchronized (this) {

@@ -14,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Lets a producer append to the partitions that its transaction has durably enlisted, without
- * asking the coordinator each time. Markers wait until the gate is closed and everybody has left,
- * so no record can land behind its marker and open a transaction that nobody would end. Any thread.
+ * Lets a producer append to the partitions that are durably part of its transaction without calling
+ * the coordinator each time. Markers are written only after the gate is closed and all writers have
+ * left, so no record can follow its marker and open a transaction that would never end.
+ * Thread-safe.
  */
 public final class WriteGate {
     private record Written(TopicId topic, int partition) {}
@@ -31,7 +32,10 @@ public final class WriteGate {
     private boolean closed;
 
     /**
-     * @param earlier of the same transaction, closed by a decision that did not become durable
+     * Creates an open gate.
+     *
+     * @param earlier a gate of the same transaction that was closed by a decision that did not
+     *     become durable, or null
      */
     WriteGate(TransactionalProducer producer, @Nullable WriteGate earlier) {
         this.producerId = producer.id();
@@ -39,12 +43,12 @@ public final class WriteGate {
         this.drained = earlier == null ? empty : CompletableFuture.allOf(empty, earlier.close());
     }
 
-    /** The partitions are enlisted, and that is durable. */
+    /** Allows writes to partitions that have been durably added to the transaction. */
     void admit(Collection<TopicPartition> enlisted) {
         partitions.addAll(enlisted);
     }
 
-    /** Whether the partition is part of the transaction. */
+    /** Returns true if the partition is part of the transaction. */
     public boolean admits(TopicPartition partition) {
         return partitions.contains(partition);
     }
@@ -59,7 +63,10 @@ public final class WriteGate {
         return written.contains(new Written(topic, partition));
     }
 
-    /** Whether the producer may write to all of these now; if so, it has to {@link #leave}. */
+    /**
+     * Enters the gate if the producer may write to all given partitions. If this returns true, the
+     * caller must call {@link #leave}.
+     */
     synchronized boolean enter(TransactionalProducer producer, Collection<TopicPartition> wanted) {
         boolean may = serves(producer) && partitions.containsAll(wanted);
         if (may) {
@@ -68,12 +75,15 @@ public final class WriteGate {
         return may;
     }
 
-    /** Whether it is open, and this producer's. */
+    /** Returns true if the gate is open and belongs to this producer. */
     synchronized boolean serves(TransactionalProducer producer) {
         return !closed && producer.id() == producerId && producer.epoch() == producerEpoch;
     }
 
-    /** What was to be written has its place in the logs, or never will. Once for each entry. */
+    /**
+     * Leaves the gate after the writer's batches have been assigned offsets or refused. Must be
+     * called once per successful entry.
+     */
     public void leave() {
         boolean last;
         synchronized (this) {
@@ -84,7 +94,7 @@ public final class WriteGate {
         }
     }
 
-    /** Lets nobody in any more; completes when everybody has left. */
+    /** Refuses further writers. The future completes when all current writers have left. */
     CompletableFuture<Void> close() {
         boolean nobody;
         synchronized (this) {

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * Apache Kafka's own group coordinator, and a transaction coordinator on its runtime, over our log.
- * The only package that may import Kafka's coordinator, server, storage and metadata classes, which
- * change with every minor version; what it offers to the rest of the plugin is {@link
- * io.mortise.protocol.kafka.coordinator.Groups} and {@link
+ * Runs Apache Kafka's group coordinator, and a transaction coordinator built on its runtime, on the
+ * broker's log. This is the only package that may import Kafka's coordinator, server, storage and
+ * metadata classes, which change with every minor version. The rest of the plugin uses it through
+ * {@link io.mortise.protocol.kafka.coordinator.Groups} and {@link
  * io.mortise.protocol.kafka.coordinator.Transactions}.
  */
 @NullMarked

@@ -17,15 +17,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The rights of one client, as Kafka asks for them. The log tells the operator what a client is
- * refused that names it; {@link #seesTopic} and its kind are for lists, which leave out what the
- * client may not see.
+ * Authorization checks for Kafka requests. A denial is logged if the client named the resource.
+ * {@link #seesTopic} and similar methods do not log, because they filter lists.
  */
 final class Access {
     /** Kafka's name of the only cluster resource. */
     static final String CLUSTER = "kafka-cluster";
 
-    /** What Kafka knows of each kind of resource. */
+    /** The operations that Kafka defines for each resource type. */
     private static final Map<ResourceType, Set<Operation>> OPERATIONS =
             Map.of(
                     ResourceType.TOPIC,
@@ -61,7 +60,7 @@ final class Access {
         return check(client, operation, ResourceType.TOPIC, name);
     }
 
-    /** Whether it is allowed; the log is told if not. */
+    /** Returns true if the operation is allowed, and logs the denial otherwise. */
     private static boolean check(
             Identity client, Operation operation, ResourceType type, String name) {
         boolean allowed = client.may(operation, type, name);
@@ -72,8 +71,8 @@ final class Access {
     }
 
     /**
-     * What a client is told that names a topic, or its id where the name is empty. Who may not use
-     * a name is not told whether there is a topic of that name.
+     * Returns the error for a topic that is requested by name, or by id if the name is empty. A
+     * client that is not authorized for a name does not learn whether the topic exists.
      */
     static Errors topicError(
             Identity client, Operation operation, @Nullable Topic found, String name) {
@@ -94,7 +93,10 @@ final class Access {
         return client.may(operation, ResourceType.CLUSTER, CLUSTER);
     }
 
-    /** Describe follows from read, write, delete and alter, unless a rule denies it. */
+    /**
+     * Returns true if the client may describe the topic. READ, WRITE, DELETE and ALTER imply
+     * DESCRIBE unless a rule denies it.
+     */
     static boolean seesTopic(Identity client, String name) {
         return client.may(Operation.DESCRIBE, ResourceType.TOPIC, name);
     }
@@ -111,7 +113,7 @@ final class Access {
         return check(client, Operation.DESCRIBE, ResourceType.GROUP, id);
     }
 
-    /** To produce under a transactional id. */
+    /** Returns true if the client may produce with the transactional id. */
     static boolean writeTransaction(Identity client, String id) {
         return check(client, Operation.WRITE, ResourceType.TRANSACTION, id);
     }
@@ -128,7 +130,7 @@ final class Access {
         return cluster(client, Operation.CREATE) || topic(client, Operation.CREATE, name);
     }
 
-    /** The operations allowed, as a bit field by Kafka's codes (KIP-430). */
+    /** Returns the authorized operations as a bit field of Kafka's operation codes (KIP-430). */
     static int operations(Identity client, ResourceType type, String name) {
         int bits = 0;
         for (Operation operation : OPERATIONS.getOrDefault(type, Set.of())) {

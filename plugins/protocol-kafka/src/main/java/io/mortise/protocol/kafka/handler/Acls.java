@@ -28,11 +28,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Kafka's ACLs as the kernel's rules, and back. An ACL is one rule; a rule that Kafka has no words
- * for is no ACL, so its tools neither see nor delete it.
+ * Converts between Kafka ACLs and the kernel's access rules, one rule per ACL. Kafka's tools can
+ * neither see nor delete a rule that cannot be expressed as an ACL.
  */
 final class Acls {
-    /** Creations or filters in one request, as in Kafka. */
+    /** The maximum number of creations or filters in one request, as in Kafka. */
     static final int MAX_PER_REQUEST = 10_000;
 
     private static final Map<org.apache.kafka.common.resource.ResourceType, ResourceType> TYPES =
@@ -52,15 +52,14 @@ final class Acls {
     private Acls() {}
 
     /**
-     * The rule of an ACL.
+     * Converts an ACL to an access rule.
      *
-     * @throws IllegalArgumentException there is none; the message says why
+     * @throws IllegalArgumentException if the ACL is invalid or unsupported
      */
     static AccessRule rule(TenantId tenant, AclCreation creation) {
         AclBinding acl = CreateAclsRequest.aclBinding(creation);
         if (acl.isUnknown()) {
-            throw new IllegalArgumentException(
-                    "the ACL has a type or an operation that is not known");
+            throw new IllegalArgumentException("the ACL has an unknown type or operation");
         }
         ResourcePattern resource = acl.pattern();
         AccessControlEntry entry = acl.entry();
@@ -88,7 +87,7 @@ final class Acls {
                 Operation.valueOf(entry.operation().name()));
     }
 
-    /** The rules that are ACLs, each with its ACL. */
+    /** Returns the rules that can be expressed as ACLs, each mapped to its ACL. */
     static Map<AccessRule, AclBinding> of(List<AccessRule> rules) {
         Map<AccessRule, AclBinding> acls = new LinkedHashMap<>();
         for (AccessRule rule : rules) {
@@ -127,7 +126,7 @@ final class Acls {
                         AclPermissionType.valueOf(rule.effect().name())));
     }
 
-    /** A filter from its fields on the wire; null texts match everything. */
+    /** Creates a filter from the fields of a request. A null string matches everything. */
     static AclBindingFilter filter(
             byte resourceType,
             @Nullable String name,
@@ -148,16 +147,15 @@ final class Acls {
                         AclPermissionType.fromCode(permission)));
     }
 
-    /** Why a filter is refused, or {@link ApiError#NONE}. */
+    /** Returns the error for an invalid filter, or {@link ApiError#NONE}. */
     static ApiError fault(AclBindingFilter filter) {
         return filter.isUnknown()
                 ? new ApiError(
-                        Errors.INVALID_REQUEST,
-                        "the filter has a type or an operation that is not known")
+                        Errors.INVALID_REQUEST, "the ACL filter has an unknown type or operation")
                 : ApiError.NONE;
     }
 
-    /** Why so many creations or filters are refused, or {@link ApiError#NONE}. */
+    /** Returns the error for too many creations or filters, or {@link ApiError#NONE}. */
     static ApiError fault(int count) {
         return count > MAX_PER_REQUEST
                 ? new ApiError(

@@ -17,7 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.List;
 
-/** Makes the partition that holds a group's offsets part of a transaction. */
+/**
+ * Handles AddOffsetsToTxn, which adds the partition that stores a group's offsets to a transaction.
+ */
 final class AddOffsetsToTxnHandler extends GroupHandler<AddOffsetsToTxnRequestData> {
     private static final int WITH_FENCED = 2;
 

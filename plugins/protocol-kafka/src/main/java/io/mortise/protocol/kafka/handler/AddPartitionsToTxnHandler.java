@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes partitions part of a transaction, all of them or none. From version 4 on the request is one
- * between brokers: of several transactions, and with a right on the cluster.
+ * Handles AddPartitionsToTxn, which adds partitions to a transaction atomically. From version 4, it
+ * is an inter-broker request that covers several transactions and requires a cluster permission.
  */
 record AddPartitionsToTxnHandler(Services services, TransactionCalls calls)
         implements RequestHandler<AddPartitionsToTxnRequestData> {

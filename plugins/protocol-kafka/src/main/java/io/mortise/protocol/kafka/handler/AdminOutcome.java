@@ -39,7 +39,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What an administrative request did to one resource, read off the request and its answer.
+ * The effect of an administrative request on one resource, derived from the request and response
+ * for the audit log.
  *
  * @param resource such as {@code topic orders}
  */
@@ -51,7 +52,7 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
         this(resource, Errors.forCode(error), details);
     }
 
-    /** Empty for a request that only validates. */
+    /** Returns the outcomes of a request, or an empty list if it only validates. */
     static List<AdminOutcome> of(ApiMessage asked, ApiMessage answer) {
         return switch (answer) {
             case CreateTopicsResponseData it -> created((CreateTopicsRequestData) asked, it);
@@ -95,7 +96,9 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
                     SecurityOutcomes.of((AlterUserScramCredentialsRequestData) asked, it);
             case AlterClientQuotasResponseData it ->
                     SecurityOutcomes.of((AlterClientQuotasRequestData) asked, it);
-            default -> throw new IllegalArgumentException("no change: " + answer.getClass());
+            default ->
+                    throw new IllegalArgumentException(
+                            "not a response to an audited request: " + answer.getClass());
         };
     }
 
@@ -169,14 +172,20 @@ record AdminOutcome(String resource, Errors error, Map<String, String> details) 
         return ConfigResource.Type.forId(resourceType).name().toLowerCase(Locale.ROOT) + " " + name;
     }
 
-    /** What was refused is left out: it may be a broker's setting with a password. */
+    /**
+     * Creates an outcome. Details of a refused change are omitted, because they may contain a
+     * broker setting with a password.
+     */
     private static AdminOutcome of(
             String resource, short error, Map<String, Map<String, String>> details) {
         return new AdminOutcome(
                 resource, error, error == 0 ? details.getOrDefault(resource, Map.of()) : Map.of());
     }
 
-    /** Kafka Streams does this to its repartition topics all day; that is no administration. */
+    /**
+     * Returns the outcomes of DeleteRecords. Repartition topics are omitted, because Kafka Streams
+     * trims them continuously.
+     */
     private static List<AdminOutcome> trimmed(DeleteRecordsResponseData answer) {
         List<AdminOutcome> outcomes = new ArrayList<>();
         for (var topic : answer.topics()) {

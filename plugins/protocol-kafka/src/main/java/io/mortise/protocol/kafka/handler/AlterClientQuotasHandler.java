@@ -29,7 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sets and removes quotas (KIP-546); those that would have no effect are refused. On no event loop.
+ * Handles AlterClientQuotas (KIP-546). Quotas that would have no effect are refused. Runs outside
+ * the event loop.
  */
 record AlterClientQuotasHandler(ClientQuotas quotas)
         implements RequestHandler<AlterClientQuotasRequestData> {
@@ -94,26 +95,26 @@ record AlterClientQuotasHandler(ClientQuotas quotas)
 
     private static QuotaEntity entity(
             TenantId tenant, List<AlterClientQuotasRequestData.EntityData> parts) {
-        require(!parts.isEmpty(), "the entity names neither a user nor a client-id");
+        require(!parts.isEmpty(), "the quota entity must specify a user or a client-id");
         Map<String, String> names = new HashMap<>();
         for (var part : parts) {
             String type = part.entityType();
             String name = part.entityName();
             require(
                     type.equals(ClientQuotaEntity.USER) || type.equals(ClientQuotaEntity.CLIENT_ID),
-                    "quotas are for the entity types user and client-id; those of addresses (ip)"
-                            + " are not supported");
+                    "only the entity types user and client-id can have quotas; quotas for "
+                            + "IP addresses (ip) are not supported");
             require(
                     name == null
                             || (!name.isEmpty() && name.length() <= QuotaEntity.MAX_NAME_LENGTH),
                     "the name of a "
                             + type
-                            + " has 1 to "
+                            + " must have 1 to "
                             + QuotaEntity.MAX_NAME_LENGTH
                             + " characters");
             require(
                     names.put(type, name == null ? QuotaEntity.DEFAULT : name) == null,
-                    "the entity has " + type + " twice");
+                    "the quota entity specifies " + type + " twice");
         }
         return new QuotaEntity(
                 tenant, names.get(ClientQuotaEntity.USER), names.get(ClientQuotaEntity.CLIENT_ID));

@@ -15,7 +15,10 @@ import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsReso
 
 import java.util.List;
 
-/** Replaces the configs of topics and groups: what is not named is reset. */
+/**
+ * Handles AlterConfigs, which replaces the configs of topics and groups. Configs that the request
+ * omits are reset.
+ */
 public final class AlterConfigsHandler implements RequestHandler<AlterConfigsRequestData> {
     private final Services services;
     private final GroupConfigs groups;

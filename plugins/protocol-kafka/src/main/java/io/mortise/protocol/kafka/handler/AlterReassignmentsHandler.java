@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Reassignments (KIP-455). A partition has one replica, on this node: an assignment that says so is
- * complete at once, and any other is refused.
+ * Handles AlterPartitionReassignments (KIP-455). A partition has one replica, on this node, so that
+ * assignment succeeds immediately and any other is refused.
  */
 public final class AlterReassignmentsHandler
         implements RequestHandler<AlterPartitionReassignmentsRequestData> {
@@ -44,7 +44,8 @@ public final class AlterReassignmentsHandler
             var results = new ReassignableTopicResponse().setName(asked.name());
             response.responses().add(results);
             for (ReassignablePartition partition : asked.partitions()) {
-                // Java's client counts the partitions, also those of a refusal of the whole.
+                // The Java client expects a result for each partition, even if the whole request is
+                // refused.
                 ApiError outcome = allowed ? reassign(topic, partition) : new ApiError(overall);
                 results.partitions()
                         .add(
@@ -62,18 +63,17 @@ public final class AlterReassignmentsHandler
         List<Integer> self = List.of(services.broker().self().id());
         if (topic == null || index < 0 || index >= topic.partitionCount()) {
             return new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        } else if (asked.replicas() == null) { // cancels
+        } else if (asked.replicas() == null) { // null requests a cancellation
             return new ApiError(Errors.NO_REASSIGNMENT_IN_PROGRESS);
         } else if (!topic.ledHere(index)) {
             return new ApiError(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "another node keeps the partition, and partitions do not move");
+                    "the partition is stored on another node, and moving partitions is not "
+                            + "supported");
         } else if (!asked.replicas().equals(self)) {
             return new ApiError(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "a partition has one replica here: only the assignment "
-                            + self
-                            + " is possible");
+                    "a partition has one replica, so only the assignment " + self + " is possible");
         }
         return ApiError.NONE;
     }

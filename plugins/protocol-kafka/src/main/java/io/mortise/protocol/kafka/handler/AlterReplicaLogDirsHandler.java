@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Logs do not move between directories (KIP-113): asking for the directory that has a partition
- * succeeds, and any other is refused. The answer has no room for words, so the log says why.
+ * Handles AlterReplicaLogDirs (KIP-113). Logs cannot move, so only a partition's current directory
+ * is accepted. The response has no message field, so the reason for a refusal is logged.
  */
 public final class AlterReplicaLogDirsHandler
         implements RequestHandler<AlterReplicaLogDirsRequestData> {
@@ -56,7 +56,10 @@ public final class AlterReplicaLogDirsHandler
             @Nullable List<LogDirectory> directories,
             @Nullable Throwable thrown) {
         if (directories == null) {
-            LOG.error("log directories cannot be described", thrown);
+            LOG.error(
+                    "Cannot list the log directories; the request fails with "
+                            + "UNKNOWN_SERVER_ERROR",
+                    thrown);
             request.respond(answer(request, (_, _, _) -> Errors.UNKNOWN_SERVER_ERROR));
             return;
         }
@@ -73,8 +76,8 @@ public final class AlterReplicaLogDirsHandler
                 .flatMap(it -> it.partitions().stream())
                 .anyMatch(it -> it.errorCode() == Errors.POLICY_VIOLATION.code())) {
             LOG.info(
-                    "A client asked to move partitions to another log directory, which is refused:"
-                            + " logs stay where they began.");
+                    "Refused a client's request to move partitions to another log "
+                            + "directory: moving logs is not supported");
         }
         request.respond(response);
     }

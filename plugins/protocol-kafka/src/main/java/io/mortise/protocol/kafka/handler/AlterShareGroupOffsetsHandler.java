@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sets where a share group without members begins anew. */
+/** Handles AlterShareGroupOffsets, which sets the start offsets of an empty share group. */
 final class AlterShareGroupOffsetsHandler extends GroupHandler<AlterShareGroupOffsetsRequestData> {
     AlterShareGroupOffsetsHandler(GroupCoordinators coordinators) {
         super(coordinators);
@@ -45,7 +45,7 @@ final class AlterShareGroupOffsetsHandler extends GroupHandler<AlterShareGroupOf
                         refused(
                                 topic,
                                 Errors.INVALID_REQUEST,
-                                "partitions and offsets are not negative"));
+                                "partition indexes and start offsets must not be negative"));
             } else {
                 allowed.topics().add(topic.duplicate());
             }

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Adds, changes and removes the broker's users by their SCRAM keys (KIP-554). On no event loop. */
+/**
+ * Handles AlterUserScramCredentials (KIP-554), which adds, changes and removes the broker's users.
+ * Runs outside the event loop.
+ */
 record AlterUserScramCredentialsHandler(SecurityAdministration security)
         implements RequestHandler<AlterUserScramCredentialsRequestData> {
     @Override
@@ -34,7 +37,7 @@ record AlterUserScramCredentialsHandler(SecurityAdministration security)
                 .forEach(it -> byUser.computeIfAbsent(it.name(), _ -> new ScramChange()).add(it));
         List<AccessRule> rules = security.access().rules();
         ApiError denied = security.onUsersAndRules(client, Operation.ALTER);
-        // All are judged first: the first user ends the time in which everything is allowed.
+        // Check all changes before applying any: creating the first user ends unrestricted access.
         var response = new AlterUserScramCredentialsResponseData();
         byUser.forEach(
                 (user, change) -> {
@@ -65,7 +68,10 @@ record AlterUserScramCredentialsHandler(SecurityAdministration security)
         changes.then(() -> request.respond(response));
     }
 
-    /** The store refuses a name that no user may have as an invalid request. */
+    /**
+     * Maps INVALID_REQUEST, with which the user store refuses an invalid name, to
+     * UNACCEPTABLE_CREDENTIAL.
+     */
     private static Errors ofUser(Errors error) {
         return error == Errors.INVALID_REQUEST ? Errors.UNACCEPTABLE_CREDENTIAL : error;
     }

@@ -13,9 +13,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.regex.Pattern;
 
-/** Which APIs and features there are. Works before authentication. */
+/**
+ * Handles ApiVersions, which lists the supported APIs and features. Allowed before authentication.
+ */
 public final class ApiVersionsHandler implements RequestHandler<ApiVersionsRequestData> {
-    /** KIP-511. */
+    /** The valid syntax of a client software name or version (KIP-511). */
     private static final Pattern SOFTWARE =
             Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9\\-.]*[a-zA-Z0-9])?");
 
@@ -23,7 +25,7 @@ public final class ApiVersionsHandler implements RequestHandler<ApiVersionsReque
 
     private final ApiTable apis;
 
-    /** Answers what the table holds when asked. */
+    /** Creates a handler that reads the API table on each request. */
     public ApiVersionsHandler(ApiTable apis) {
         this.apis = apis;
     }

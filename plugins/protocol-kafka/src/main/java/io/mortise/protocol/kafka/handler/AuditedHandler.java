@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answers an administrative request once what it changed, or may not change, is audited. */
+/**
+ * Wraps an administrative handler and delays its response until the changes and authorization
+ * failures are in the audit log.
+ */
 record AuditedHandler<Q extends ApiMessage>(Audit audit, RequestHandler<Q> handler)
         implements RequestHandler<Q> {
     private static final Set<Errors> DENIED =

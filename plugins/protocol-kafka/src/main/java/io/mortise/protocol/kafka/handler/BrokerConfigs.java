@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What this broker would say of itself in Kafka's {@code server.properties}. */
+/** Presents the broker's settings under the names of Kafka's {@code server.properties}. */
 final class BrokerConfigs {
     private static final String PLUGIN = "plugins.protocol-kafka";
 
-    /** Kafka's names for what holds where a topic has no config of its own. */
+    /** Maps each topic config to the Kafka broker config that provides its default. */
     private static final Map<String, String> OF_TOPICS =
             Map.ofEntries(
                     Map.entry("cleanup.policy", "log.cleanup.policy"),
@@ -42,14 +42,17 @@ final class BrokerConfigs {
                     Map.entry("segment.ms", "log.roll.ms"),
                     Map.entry("unclean.leader.election.enable", "unclean.leader.election.enable"));
 
-    /** Kafka's names for settings of the plugin that have another one here. */
+    /** Maps plugin settings to their Kafka names where the names differ. */
     private static final Map<String, String> RENAMED =
             Map.of(
                     "auto.create.topics", "auto.create.topics.enable",
                     "groups.partitions", "offsets.topic.num.partitions",
                     "request.max.bytes", "socket.request.max.bytes");
 
-    /** Settings of the plugin that have Kafka's names. No other is shown: it may be a secret. */
+    /**
+     * Matches the plugin settings that have Kafka's names. Apart from renamed ones, other settings
+     * are hidden because they may be secrets.
+     */
     private static final Pattern AS_IN_KAFKA =
             Pattern.compile(
                     "(connections|group|max\\.incremental|offsets|producer|share|socket"
@@ -59,7 +62,10 @@ final class BrokerConfigs {
 
     private BrokerConfigs() {}
 
-    /** All of them, by name. Asks the file system: on no event loop. */
+    /**
+     * Returns all broker configs, sorted by name. Accesses the file system, so it must not run on
+     * an event loop.
+     */
     static List<ConfigKey> all(Services services) {
         List<ConfigKey> configs = new ArrayList<>(ofNode(services));
         for (ConfigKey key : services.topics().configKeys()) {
@@ -88,14 +94,18 @@ final class BrokerConfigs {
                         .map(Broker.LogDirectory::path)
                         .collect(Collectors.joining(","));
         return List.of(
-                new ConfigKey("broker.id", "int", id, "This node."),
-                new ConfigKey("node.id", "int", id, "This node."),
+                new ConfigKey("broker.id", "int", id, "The id of this node."),
+                new ConfigKey("node.id", "int", id, "The id of this node."),
                 new ConfigKey(
                         "advertised.listeners",
                         "list",
                         listeners(broker),
-                        "Where clients reach Kafka's protocol, by the name of each listener."),
-                new ConfigKey("log.dirs", "list", directories, "Of all storage engines."),
+                        "The advertised address of each Kafka listener, by listener name."),
+                new ConfigKey(
+                        "log.dirs",
+                        "list",
+                        directories,
+                        "The log directories of all storage engines."),
                 new ConfigKey("delete.topic.enable", "boolean", "true", "Always."),
                 new ConfigKey("default.replication.factor", "int", "1", ONE_REPLICA),
                 new ConfigKey("offsets.topic.replication.factor", "int", "1", ONE_REPLICA),
@@ -103,8 +113,8 @@ final class BrokerConfigs {
                         "num.partitions",
                         "int",
                         partitions,
-                        "Partitions of a topic that asks for no number:"
-                                + " topics.defaults.partitions."));
+                        "The default partition count of a new topic. Set by "
+                                + "topics.defaults.partitions."));
     }
 
     private static String listeners(Broker broker) {
@@ -135,7 +145,7 @@ final class BrokerConfigs {
         }
     }
 
-    /** What to tell who wants to set a config of that name. */
+    /** Returns the error message for a client that tries to set the given broker config. */
     static String whyReadOnly(Services services, String name) {
         String refusal = "broker config '" + name + "' cannot be set while Mortise runs: ";
         if (name.equals("num.partitions")) {
@@ -159,6 +169,6 @@ final class BrokerConfigs {
         }
         return name.contains(".throttled.") || name.startsWith("replica.")
                 ? refusal + "a partition has one replica, so there is no replication to throttle"
-                : refusal + "its settings are in mortise.yaml";
+                : refusal + "configure the broker in mortise.yaml";
     }
 }

@@ -8,7 +8,10 @@ import io.mortise.spi.broker.Broker;
 
 import java.net.InetSocketAddress;
 
-/** Where a client reaches a node: on the listener it came by. */
+/**
+ * Selects the endpoint of a node to advertise to a client, on the listener through which the client
+ * connected.
+ */
 final class Brokers {
     private Brokers() {}
 

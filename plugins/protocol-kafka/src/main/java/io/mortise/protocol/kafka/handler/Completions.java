@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Several changes under way for one answer. */
+/** Tracks the asynchronous operations that one response waits for. */
 final class Completions {
     private static final Logger LOG = LoggerFactory.getLogger(Completions.class);
 
-    /** What to do with a failure. */
+    /** A callback for a failed operation. */
     interface Failure {
         void failed(Errors error, String message);
     }
 
     private final List<CompletableFuture<?>> stages = new ArrayList<>();
 
-    /** Failures are told to {@code failure} before {@link #then} goes on. */
+    /** Adds an operation. Its callback runs before the task passed to {@link #then}. */
     <T> void add(
             CompletionStage<T> stage, java.util.function.Consumer<T> success, Failure failure) {
         stages.add(
@@ -41,7 +41,7 @@ final class Completions {
                         .toCompletableFuture());
     }
 
-    /** For changes without a result. */
+    /** Adds an operation that has no result. */
     void add(CompletionStage<Void> stage, Failure failure) {
         add(stage, nothing -> {}, failure);
     }
@@ -49,12 +49,15 @@ final class Completions {
     private static void tell(Throwable thrown, Failure failure) {
         Errors error = RefusalErrors.of(thrown);
         if (error == Errors.UNKNOWN_SERVER_ERROR) {
-            LOG.error("a metadata change failed", thrown);
+            LOG.error(
+                    "Unexpected error in an administrative operation; it fails with "
+                            + "UNKNOWN_SERVER_ERROR",
+                    thrown);
         }
         failure.failed(error, RefusalErrors.message(thrown));
     }
 
-    /** When all are done, on whatever thread. */
+    /** Runs {@code next}, on any thread, after all operations have completed or failed. */
     void then(Runnable next) {
         CompletableFuture.allOf(stages.toArray(CompletableFuture[]::new)).thenRun(next);
     }

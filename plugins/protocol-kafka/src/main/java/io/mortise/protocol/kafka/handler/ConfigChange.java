@@ -17,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Changes the configs of resources, as the old and the new request for that ask alike. */
+/** Applies config changes for both AlterConfigs and IncrementalAlterConfigs. */
 final class ConfigChange {
-    /** Any id has configs, so nothing else bounds the work and the answer. */
+    /**
+     * The maximum number of groups per request. Any group id is valid, so nothing else limits the
+     * work and the response size.
+     */
     private static final int MAX_GROUPS = 1_000;
 
     private final Services services;
@@ -40,7 +43,7 @@ final class ConfigChange {
         this.validateOnly = validateOnly;
     }
 
-    /** Of a type of resource other than topic, group and broker. */
+    /** Returns the error message for a resource type other than topic, group and broker. */
     static String whyNoConfigs(byte resourceType) {
         return switch (ConfigResource.Type.forId(resourceType)) {
             case BROKER_LOGGER -> "Mortise's log levels are set in conf/logging.properties";
@@ -49,15 +52,18 @@ final class ConfigChange {
         };
     }
 
-    /** Why a request may not name that group as its {@code nth}, from 1; null if it may. */
+    /**
+     * Returns why the {@code nth} group of a request (counted from 1) is refused, or null if it is
+     * valid.
+     */
     static @Nullable String groupFault(String id, int nth) {
         if (nth > MAX_GROUPS) {
-            return "a request names at most " + MAX_GROUPS + " groups";
+            return "a request may name at most " + MAX_GROUPS + " groups";
         }
-        return id.isEmpty() ? "the group's id is empty" : null;
+        return id.isEmpty() ? "the group id must not be empty" : null;
     }
 
-    /** Begins the change, or tells {@code failure} why not. */
+    /** Starts the change, or reports to {@code failure} why it is refused. */
     void apply(byte resourceType, String name, ConfigEdits edits, Completions.Failure failure) {
         switch (ConfigResource.Type.forId(resourceType)) {
             case TOPIC -> alterTopic(name, edits, failure);
@@ -67,7 +73,7 @@ final class ConfigChange {
         }
     }
 
-    /** When all changes are done or have failed, on whatever thread. */
+    /** Runs {@code next}, on any thread, after all operations have completed or failed. */
     void then(Runnable next) {
         completions.then(next);
     }
@@ -75,11 +81,12 @@ final class ConfigChange {
     private void alterTopic(String name, ConfigEdits edits, Completions.Failure failure) {
         Topic topic = services.find(connection, name);
         if (!Access.topic(connection.identity(), Operation.ALTER_CONFIGS, name)) {
-            failure.failed(Errors.TOPIC_AUTHORIZATION_FAILED, "no right to alter configs");
+            failure.failed(Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to alter configs");
         } else if (topic == null) {
-            failure.failed(Errors.UNKNOWN_TOPIC_OR_PARTITION, "no topic '" + name + "'");
+            failure.failed(Errors.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic '" + name + "'");
         } else if (topic.internal()) {
-            failure.failed(Errors.POLICY_VIOLATION, name + " is the broker's own");
+            failure.failed(
+                    Errors.POLICY_VIOLATION, name + " is an internal topic and cannot be altered");
         } else {
             alterTopic(topic, edits, failure);
         }
@@ -108,13 +115,13 @@ final class ConfigChange {
     private void alterGroup(String id, ConfigEdits edits, Completions.Failure failure) {
         String fault = groupFault(id, ++groupsNamed);
         if (!Access.group(connection.identity(), Operation.ALTER_CONFIGS, id)) {
-            failure.failed(Errors.GROUP_AUTHORIZATION_FAILED, "no right to alter configs");
+            failure.failed(Errors.GROUP_AUTHORIZATION_FAILED, "not authorized to alter configs");
         } else if (fault != null) {
             failure.failed(Errors.INVALID_REQUEST, fault);
         } else if (!edits.edits().stream().allMatch(edit -> mayApply(edit.name(), edit.value()))) {
             failure.failed(
                     Errors.TOPIC_AUTHORIZATION_FAILED,
-                    "no right to write to the dead-letter topic");
+                    "not authorized to write to the dead-letter topic");
         } else if (edits.edits().stream()
                         .anyMatch(edit -> DeadLetterTopic.enables(edit.name(), edit.value()))
                 && !Access.cluster(connection.identity(), Operation.ALTER_CONFIGS)) {
@@ -149,12 +156,12 @@ final class ConfigChange {
     }
 
     /**
-     * A broker has no dynamic configs, so deleting one succeeds: the tool for reassignments ends by
-     * deleting throttles, whether there are any or not.
+     * Refuses all edits except deletions, because the broker has no dynamic configs. Deletions
+     * succeed because Kafka's reassignment tool always deletes throttles when it finishes.
      */
     private void alterBroker(ConfigEdits edits, Completions.Failure failure) {
         if (!Access.cluster(connection.identity(), Operation.ALTER_CONFIGS)) {
-            failure.failed(Errors.CLUSTER_AUTHORIZATION_FAILED, "no right to alter configs");
+            failure.failed(Errors.CLUSTER_AUTHORIZATION_FAILED, "not authorized to alter configs");
             return;
         }
         edits.edits().stream()

@@ -17,12 +17,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What AlterConfigs or IncrementalAlterConfigs asks of one resource.
+ * The edits that AlterConfigs or IncrementalAlterConfigs requests for one resource.
  *
- * @param resetsTheRest whether what is not named is reset
+ * @param resetsTheRest whether configs that the request omits are reset
  */
 record ConfigEdits(List<Edit> edits, boolean resetsTheRest) {
     /**
+     * An edit of one config.
+     *
      * @param operation Kafka's code of an {@link OpType}
      */
     record Edit(String name, byte operation, @Nullable String value) {
@@ -32,18 +34,18 @@ record ConfigEdits(List<Edit> edits, boolean resetsTheRest) {
     }
 
     /**
-     * The new values; null resets.
+     * Returns the new values, where null resets a config.
      *
-     * @param own the names of the configs that the resource has now
-     * @param lists the value in force of a config that is a list, null of any other
-     * @throws RefusedException what is asked for makes no sense
+     * @param own the names of the configs that are currently set on the resource
+     * @param lists returns the effective value of a list config, or null for any other config
+     * @throws RefusedException if an edit is invalid
      */
     Map<String, @Nullable String> changes(
             Set<String> own, Function<String, @Nullable String> lists) {
         Map<String, @Nullable String> changes = new HashMap<>();
         for (Edit edit : edits) {
             if (changes.containsKey(edit.name) && !resetsTheRest) {
-                throw refused(edit.name + " is named twice");
+                throw refused(edit.name + " is specified more than once");
             }
             changes.put(edit.name, edit.deletes() ? null : value(edit, lists));
         }
@@ -56,17 +58,17 @@ record ConfigEdits(List<Edit> edits, boolean resetsTheRest) {
     private static String value(Edit edit, Function<String, @Nullable String> lists) {
         String value = edit.value;
         if (value == null) {
-            throw refused(edit.name + " without a value");
+            throw refused(edit.name + " must have a value");
         }
         OpType operation = OpType.forId(edit.operation);
         if (operation == OpType.SET) {
             return value;
         } else if (operation == null) {
-            throw refused("operation " + edit.operation + " is unknown");
+            throw refused("config operation " + edit.operation + " is unknown");
         }
         String list = lists.apply(edit.name);
         if (list == null) {
-            throw refused(edit.name + " is no list");
+            throw refused(edit.name + " is not a list, so it does not support APPEND or SUBTRACT");
         }
         Set<String> values = new LinkedHashSet<>(split(list));
         if (operation == OpType.APPEND) {

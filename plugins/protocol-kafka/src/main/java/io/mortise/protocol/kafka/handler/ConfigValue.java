@@ -14,7 +14,7 @@ import java.util.Map;
 /**
  * One config of a topic, a group or the broker, in Kafka's terms.
  *
- * @param source Kafka's code for where the value comes from
+ * @param source Kafka's code for the source of the value
  */
 record ConfigValue(ConfigKey key, String value, byte source) {
     private static final byte DYNAMIC_TOPIC_CONFIG = 1;
@@ -22,7 +22,10 @@ record ConfigValue(ConfigKey key, String value, byte source) {
     private static final byte DEFAULT_CONFIG = 5;
     private static final byte DYNAMIC_GROUP_CONFIG = 8;
 
-    /** What was set is shown as it was set, also where less of it is in force. */
+    /**
+     * Returns a topic's config. An explicit value is reported as it was set, even if it is only
+     * partly in effect.
+     */
     static ConfigValue ofTopic(Topic topic, ConfigKey key) {
         String own = topic.configs().get(key.name());
         if (own != null) {
@@ -71,7 +74,7 @@ record ConfigValue(ConfigKey key, String value, byte source) {
                 .setSource(itsSource);
     }
 
-    /** Kafka's code. */
+    /** Returns Kafka's code for the config's type. */
     private byte type() {
         return switch (key.type()) {
             case "boolean" -> 1;

@@ -13,7 +13,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Membership of the groups of KIP-848. */
+/** Handles ConsumerGroupHeartbeat, which maintains membership in KIP-848 consumer groups. */
 public final class ConsumerGroupHeartbeatHandler
         extends GroupHandler<ConsumerGroupHeartbeatRequestData> {
     public ConsumerGroupHeartbeatHandler(GroupCoordinators coordinators) {

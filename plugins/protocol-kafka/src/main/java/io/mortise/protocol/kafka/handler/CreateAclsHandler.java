@@ -19,7 +19,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Adds a rule for each ACL that is good, all in one change. On no event loop. */
+/**
+ * Handles CreateAcls by adding a rule for each valid ACL in one atomic change. Runs outside the
+ * event loop.
+ */
 record CreateAclsHandler(SecurityAdministration security)
         implements RequestHandler<CreateAclsRequestData> {
     @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Raises partition counts. */
+/** Handles CreatePartitions, which increases the partition count of topics. */
 public final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRequestData> {
     private final Services services;
 
@@ -65,10 +65,10 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
                     + topic.name()
                     + "' "
                     + (topic.internal()
-                            ? "is the broker's own"
+                            ? "is an internal topic, so its partition count cannot be changed"
                             : "has "
                                     + topic.partitionCount()
-                                    + " partitions, and their number can only grow");
+                                    + " partitions, and the partition count can only be increased");
         }
         return error == Errors.INVALID_REPLICA_ASSIGNMENT
                 ? "each new partition needs the assignment [" + services.broker().self().id() + "]"

@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Creates topics. Every topic has one replica, whatever it asks for. */
+/** Handles CreateTopics. Every topic is created with one replica per partition. */
 public final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestData> {
     private static final Logger LOG = LoggerFactory.getLogger(CreateTopicsHandler.class);
     private static final String ANY_FACTOR = "accept.any.replication.factor";
@@ -53,7 +53,10 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         create(request.connection(), request.message()).thenAccept(request::respond);
     }
 
-    /** Creates what a client asks for, as far as it may; completes on whatever thread. */
+    /**
+     * Creates the requested topics that are valid and authorized. The stage completes on any
+     * thread.
+     */
     CompletionStage<CreateTopicsResponseData> create(
             KafkaConnection connection, CreateTopicsRequestData message) {
         CreateTopicsResponseData response = new CreateTopicsResponseData();
@@ -64,7 +67,9 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
             response.topics().add(result);
             Fault fault =
                     repeated.contains(asked.name())
-                            ? new Fault(Errors.INVALID_REQUEST, "the topic is named twice")
+                            ? new Fault(
+                                    Errors.INVALID_REQUEST,
+                                    "the request contains the topic more than once")
                             : fault(connection.identity(), asked);
             if (fault != null) {
                 fail(result, fault.error, fault.message);
@@ -90,7 +95,8 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
 
     private @Nullable Fault fault(Identity client, CreatableTopic asked) {
         if (!Access.createTopic(client, asked.name())) {
-            return new Fault(Errors.TOPIC_AUTHORIZATION_FAILED, "no right to create the topic");
+            return new Fault(
+                    Errors.TOPIC_AUTHORIZATION_FAILED, "not authorized to create the topic");
         }
         return asked.assignments().isEmpty() ? sizeFault(asked) : assignmentFault(asked);
     }
@@ -99,15 +105,16 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         int factor = asked.replicationFactor();
         if (factor < 1 && factor != BY_DEFAULT) {
             return new Fault(
-                    Errors.INVALID_REPLICATION_FACTOR, factor + " is no replication factor");
+                    Errors.INVALID_REPLICATION_FACTOR,
+                    factor + " is not a valid replication factor");
         }
         if (factor > 1 && !services.settings().all().flag(ANY_FACTOR)) {
             return new Fault(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "replication factor "
                             + factor
-                            + ": a partition has one replica here. Ask for 1 or -1, or have any"
-                            + " factor taken as 1: "
+                            + " is not supported: a partition has one replica. Use 1 or -1, or"
+                            + " treat any factor as 1 by setting "
                             + ANY_FACTOR
                             + " under plugins.protocol-kafka in mortise.yaml");
         }
@@ -115,13 +122,15 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                 ? null
                 : new Fault(
                         Errors.INVALID_PARTITIONS,
-                        asked.numPartitions() + " is no partition count");
+                        asked.numPartitions() + " is not a valid partition count");
     }
 
     private @Nullable Fault assignmentFault(CreatableTopic asked) {
         if (asked.numPartitions() != BY_DEFAULT || asked.replicationFactor() != BY_DEFAULT) {
             return new Fault(
-                    Errors.INVALID_REQUEST, "assignments exclude partition count and factor");
+                    Errors.INVALID_REQUEST,
+                    "replica assignments cannot be combined with a partition count or a "
+                            + "replication factor");
         }
         List<Integer> self = List.of(services.broker().self().id());
         Set<Integer> partitions = new HashSet<>();
@@ -129,14 +138,19 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
             if (!assignment.brokerIds().equals(self)) {
                 return new Fault(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
-                        "replicas " + assignment.brokerIds() + ": only " + self + " is possible");
+                        "the replica assignment "
+                                + assignment.brokerIds()
+                                + " is invalid: only "
+                                + self
+                                + " is possible");
             }
             partitions.add(assignment.partitionIndex());
         }
         for (int i = 0; i < asked.assignments().size(); i++) {
             if (!partitions.contains(i)) {
                 return new Fault(
-                        Errors.INVALID_REPLICA_ASSIGNMENT, "partition " + i + " is not assigned");
+                        Errors.INVALID_REPLICA_ASSIGNMENT,
+                        "partition " + i + " has no replica assignment");
             }
         }
         return null;
@@ -151,7 +165,10 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         Map<String, String> configs = new HashMap<>();
         for (var config : asked.configs()) {
             if (config.value() == null) {
-                fail(result, Errors.INVALID_CONFIG, "config " + config.name() + " without a value");
+                fail(
+                        result,
+                        Errors.INVALID_CONFIG,
+                        "config " + config.name() + " must have a value");
                 return;
             }
             configs.put(config.name(), config.value());
@@ -180,7 +197,11 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
 
     private static void warnOfReplicas(Topic topic, int factor) {
         if (factor > 1) {
-            LOG.warn("{} asked for {} replicas of each partition and has one", topic, factor);
+            LOG.warn(
+                    "{} was requested with replication factor {}, but was created with one "
+                            + "replica per partition",
+                    topic,
+                    factor);
         }
     }
 

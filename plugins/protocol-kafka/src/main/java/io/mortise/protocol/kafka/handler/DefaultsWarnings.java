@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Warns of new topics whose defaults make consumers see something else than with Apache Kafka's
- * defaults. Each instance logs each warning for the first such topic only. Thread-safe.
+ * Warns when a new topic's defaults make it behave differently for consumers than in Apache Kafka.
+ * Each instance logs each warning for the first such topic only. Thread-safe.
  */
 final class DefaultsWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(DefaultsWarnings.class);
@@ -34,9 +34,9 @@ final class DefaultsWarnings {
                 && topic.config("min.compaction.lag.ms").equals("0")
                 && !warnedOfCompaction.getAndSet(true)) {
             LOG.warn(
-                    "Topic '{}' is compacted up to its end; Apache Kafka leaves the active segment"
-                            + " alone. If a lagging consumer of such a topic needs every value of a"
-                            + " key, set min.compaction.lag.ms",
+                    "Topic '{}' is compacted up to its end; Apache Kafka does not compact the"
+                        + " active segment. If a lagging consumer of such a topic needs every value"
+                        + " of a key, set min.compaction.lag.ms",
                     topic.name());
         }
     }

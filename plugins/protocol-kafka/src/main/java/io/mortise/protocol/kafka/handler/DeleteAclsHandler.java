@@ -22,7 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Removes the rules that are ACLs and match a filter, all in one change. On no event loop. */
+/**
+ * Handles DeleteAcls by removing the matching rules in one atomic change. Runs outside the event
+ * loop.
+ */
 record DeleteAclsHandler(SecurityAdministration security)
         implements RequestHandler<DeleteAclsRequestData> {
     @Override
@@ -64,7 +67,10 @@ record DeleteAclsHandler(SecurityAdministration security)
         changes.then(() -> request.respond(response));
     }
 
-    /** An ACL is reported for the first filter that matches it, which bounds the answer. */
+    /**
+     * Removes and returns the matching ACLs. Each ACL is reported only for its first matching
+     * filter, which limits the response size.
+     */
     private static List<DeleteAclsMatchingAcl> take(
             AclBindingFilter filter, Map<AccessRule, AclBinding> left, List<AccessRule> removed) {
         List<DeleteAclsMatchingAcl> matching = new ArrayList<>();

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Deletes groups without members. */
+/** Handles DeleteGroups, which deletes empty groups. */
 public final class DeleteGroupsHandler extends GroupHandler<DeleteGroupsRequestData> {
     public DeleteGroupsHandler(GroupCoordinators coordinators) {
         super(coordinators);

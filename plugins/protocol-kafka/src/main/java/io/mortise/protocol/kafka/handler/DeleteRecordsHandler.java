@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Moves the start of logs. */
+/** Handles DeleteRecords, which advances the log start offset of partitions. */
 public final class DeleteRecordsHandler implements RequestHandler<DeleteRecordsRequestData> {
     private static final long HIGH_WATERMARK = -1;
 

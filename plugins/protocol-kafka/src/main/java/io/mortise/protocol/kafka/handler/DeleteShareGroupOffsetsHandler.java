@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Has a share group without members forget how far it is in topics. */
+/** Handles DeleteShareGroupOffsets, which deletes an empty share group's offsets for topics. */
 final class DeleteShareGroupOffsetsHandler
         extends GroupHandler<DeleteShareGroupOffsetsRequestData> {
     DeleteShareGroupOffsetsHandler(GroupCoordinators coordinators) {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicRe
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes topics by name or, from version 6 on, by id. */
+/** Handles DeleteTopics, which identifies topics by name or, from version 6, by id. */
 public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsRequestData> {
     private static final short BY_STATE = 6;
 
@@ -69,6 +69,8 @@ public final class DeleteTopicsHandler implements RequestHandler<DeleteTopicsReq
     }
 
     /**
+     * Returns the error for deleting a topic, or NONE if the deletion is allowed.
+     *
      * @param name null if the client identifies the topic by its id
      */
     private static Errors error(Identity client, @Nullable Topic topic, @Nullable String name) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
 
 import java.util.List;
 
-/** Lists the rules that are ACLs and match a filter. On no event loop. */
+/** Handles DescribeAcls, which lists the ACLs that match a filter. Runs outside the event loop. */
 record DescribeAclsHandler(SecurityAdministration security)
         implements RequestHandler<DescribeAclsRequestData> {
     @Override

@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Lists the quotas of the entities that match a filter (KIP-546). On no event loop. */
+/**
+ * Handles DescribeClientQuotas (KIP-546), which lists the quotas that match a filter. Runs outside
+ * the event loop.
+ */
 record DescribeClientQuotasHandler(ClientQuotas quotas)
         implements RequestHandler<DescribeClientQuotasRequestData> {
     private static final Set<String> TYPES =
@@ -70,17 +73,18 @@ record DescribeClientQuotasHandler(ClientQuotas quotas)
                     };
             if (!TYPES.contains(it.entityType())) {
                 return new ApiError(
-                        Errors.UNSUPPORTED_VERSION, "the entity types are user, client-id and ip");
+                        Errors.UNSUPPORTED_VERSION,
+                        "unknown entity type; the valid types are user, client-id and ip");
             } else if (!wellFormed || !seen.add(it.entityType())) {
                 return new ApiError(
                         Errors.INVALID_REQUEST,
-                        "the filter for " + it.entityType() + " is malformed, or there twice");
+                        "the filter for " + it.entityType() + " is malformed or duplicated");
             }
         }
         return ApiError.NONE;
     }
 
-    /** By entity type. */
+    /** Returns the entity's names by entity type. */
     private static Map<String, String> names(QuotaEntity entity) {
         Map<String, String> names = new LinkedHashMap<>();
         if (entity.user() != null) {

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Nodes and cluster id. */
+/** Handles DescribeCluster, which returns the nodes and the cluster id. */
 public final class DescribeClusterHandler implements RequestHandler<DescribeClusterRequestData> {
     private static final byte BROKERS = 1;
 
@@ -28,7 +28,7 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
             request.respond(
                     new DescribeClusterResponseData()
                             .setErrorCode(Errors.UNSUPPORTED_ENDPOINT_TYPE.code())
-                            .setErrorMessage("only the endpoints of brokers are known here"));
+                            .setErrorMessage("only the endpoint type for brokers is supported"));
             return;
         }
         DescribeClusterResponseData response =

@@ -26,9 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Configs of topics and groups, and those of the broker that Kafka's tools look at. */
+/** Handles DescribeConfigs for topics, groups and the broker configs that Kafka's tools read. */
 public final class DescribeConfigsHandler implements RequestHandler<DescribeConfigsRequestData> {
-    /** Each resource is answered with some 50 configs, so naming one often would fill the heap. */
+    /**
+     * The maximum number of duplicate resources per request. Each resource returns about 50
+     * configs, so unlimited duplicates could fill the heap.
+     */
     private static final int MAX_REPEATS = 1_000;
 
     private final Services services;
@@ -44,7 +47,9 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
         new Answer(request).give();
     }
 
-    /** To one request, which asks for the keys of groups and of the broker once at most. */
+    /**
+     * Builds the response to one request, loading the group and broker config keys at most once.
+     */
     private final class Answer {
         private final Request<DescribeConfigsRequestData> request;
         private final KafkaConnection connection;
@@ -70,7 +75,10 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                 response.results().add(result);
                 if (!named.add(asked.resourceType() + " " + asked.resourceName())
                         && ++repeats > MAX_REPEATS) {
-                    fail(result, Errors.INVALID_REQUEST, "the request repeats resources too often");
+                    fail(
+                            result,
+                            Errors.INVALID_REQUEST,
+                            "the request contains too many duplicate resources");
                     continue;
                 }
                 switch (ConfigResource.Type.forId(asked.resourceType())) {
@@ -128,11 +136,15 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
                                     services.scheduler()::execute);
                 }
                 addLater(asked, brokerKeys, ConfigValue::ofBroker, result);
-            } else if (!asked.resourceName().isEmpty()) { // empty: the cluster has no defaults
+            } else if (!asked.resourceName()
+                    .isEmpty()) { // an empty name requests cluster defaults; there are none
                 fail(
                         result,
                         Errors.INVALID_REQUEST,
-                        "broker '" + asked.resourceName() + "' is not this one, " + self);
+                        "broker '"
+                                + asked.resourceName()
+                                + "' is not this broker, whose id is "
+                                + self);
             }
         }
 

@@ -14,7 +14,10 @@ import org.apache.kafka.common.protocol.Errors;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Describes groups of one kind: those that the client may not see are refused one by one. */
+/**
+ * Handles the describe request for one type of group. Authorization is checked for each group
+ * separately.
+ */
 final class DescribeGroupsHandler<Q extends ApiMessage, D> extends GroupHandler<Q> {
     private final GroupKind<Q, D> kind;
 

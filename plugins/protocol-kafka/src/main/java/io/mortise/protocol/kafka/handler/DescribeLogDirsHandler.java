@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The log directories of every storage engine, with the sizes of the partitions in them (KIP-113).
- * One out of service says so by its error and shows no partitions.
+ * Handles DescribeLogDirs (KIP-113), which returns the log directories of all storage engines with
+ * their partition sizes. An offline directory has an error code and no partitions.
  */
 public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogDirsRequestData> {
     private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
@@ -53,12 +53,15 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
         services.scheduler().execute(() -> request.respond(answer(tenant, asked)));
     }
 
-    /** Below version 3 there is no such field: clients take no directory at all for the refusal. */
+    /**
+     * Returns an error response. Before version 3 there is no error field, and clients treat an
+     * empty directory list as a refusal.
+     */
     private static DescribeLogDirsResponseData failed(Errors error) {
         return new DescribeLogDirsResponseData().setErrorCode(error.code());
     }
 
-    /** Partitions by topic; null for all there are. */
+    /** Returns the requested partitions by topic, or null if all are requested. */
     private static @Nullable Map<String, Set<Integer>> asked(DescribeLogDirsRequestData message) {
         if (message.topics() == null) {
             return null;
@@ -80,7 +83,10 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
             }
             return response;
         } catch (RuntimeException e) {
-            LOG.error("log directories cannot be described", e);
+            LOG.error(
+                    "Cannot list the log directories; the request fails with "
+                            + "UNKNOWN_SERVER_ERROR",
+                    e);
             return failed(Errors.UNKNOWN_SERVER_ERROR);
         }
     }
@@ -136,7 +142,10 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
         }
     }
 
-    /** A topic that changed its engine has logs in more than one directory. */
+    /**
+     * Returns the partition's size in this directory. A topic that changed its storage engine has
+     * logs in several directories.
+     */
     private static long size(Partition partition, LogDirectory directory) {
         long size = 0;
         boolean several = false;

@@ -20,14 +20,17 @@ import org.apache.kafka.common.protocol.Errors;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The producers that partitions remember, with the transactions that they have open (KIP-664). */
+/**
+ * Handles DescribeProducers (KIP-664), which returns the producers of partitions and their open
+ * transactions.
+ */
 record DescribeProducersHandler(Services services)
         implements RequestHandler<DescribeProducersRequestData> {
     @Override
     public void handle(Request<DescribeProducersRequestData> request) {
         var response = new DescribeProducersResponseData();
         Set<TopicPartition> answered =
-                new HashSet<>(); // a short request must not get a huge answer
+                new HashSet<>(); // skip duplicates to limit the response size
         for (var asked : request.message().topics()) {
             Topic topic = services.find(request.connection(), asked.name());
             boolean allowed =

@@ -16,7 +16,10 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The nodes that keep Mortise's metadata, under the name of KRaft's log (KIP-595). */
+/**
+ * Handles DescribeQuorum (KIP-595) by reporting Mortise's metadata quorum under the name of the
+ * KRaft log.
+ */
 public final class DescribeQuorumHandler implements RequestHandler<DescribeQuorumRequestData> {
     private static final String METADATA_TOPIC = "__cluster_metadata";
     private static final short WITH_NODES = 2;
@@ -86,7 +89,10 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
         return new PartitionData().setErrorCode(error.code()).setErrorMessage(error.message());
     }
 
-    /** Without listeners: voters speak no protocol of Kafka's to each other. */
+    /**
+     * Describes a voter without listeners, because voters do not communicate through the Kafka
+     * protocol.
+     */
     private static Node node(Voter voter) {
         return new Node().setNodeId(voter.id());
     }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Start offsets and lag of share groups. */
+/** Handles DescribeShareGroupOffsets, which returns the start offsets and lag of share groups. */
 final class DescribeShareGroupOffsetsHandler
         extends GroupHandler<DescribeShareGroupOffsetsRequestData> {
     DescribeShareGroupOffsetsHandler(GroupCoordinators coordinators) {

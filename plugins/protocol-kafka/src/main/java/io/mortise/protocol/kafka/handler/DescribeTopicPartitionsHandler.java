@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Topics and partitions page by page (KIP-966). */
+/**
+ * Handles DescribeTopicPartitions (KIP-966), which describes topics and partitions with pagination.
+ */
 public final class DescribeTopicPartitionsHandler
         implements RequestHandler<DescribeTopicPartitionsRequestData> {
     private static final int MAX_PARTITIONS = 2000;

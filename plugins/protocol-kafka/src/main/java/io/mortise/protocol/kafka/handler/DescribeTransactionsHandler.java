@@ -15,7 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Producer, state and partitions of transactional ids (KIP-664). */
+/**
+ * Handles DescribeTransactions (KIP-664), which returns the producer, state and partitions of
+ * transactional ids.
+ */
 record DescribeTransactionsHandler(TransactionCalls calls)
         implements RequestHandler<DescribeTransactionsRequestData> {
     @Override

@@ -24,7 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Tells mechanisms and iterations of users' SCRAM keys, and nothing secret. On no event loop. */
+/**
+ * Handles DescribeUserScramCredentials, which returns mechanisms and iteration counts but no
+ * secrets. Runs outside the event loop.
+ */
 record DescribeUserScramCredentialsHandler(SecurityAdministration security)
         implements RequestHandler<DescribeUserScramCredentialsRequestData> {
     @Override
@@ -65,7 +68,9 @@ record DescribeUserScramCredentialsHandler(SecurityAdministration security)
                 user == null ? List.of() : StoredCredential.parse(user.credential()).scram();
         if (scram.isEmpty()) {
             return refused(
-                    name, Errors.RESOURCE_NOT_FOUND, "there is no such user with SCRAM keys");
+                    name,
+                    Errors.RESOURCE_NOT_FOUND,
+                    "the user does not exist or has no SCRAM credentials");
         }
         var result = new DescribeUserScramCredentialsResult().setUser(name).setErrorMessage(null);
         for (ScramKeys keys : scram) {

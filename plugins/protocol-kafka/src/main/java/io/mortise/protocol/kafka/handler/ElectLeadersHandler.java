@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The only replica of a partition is its preferred leader: where that serves, no election is
- * needed, and where it does not, nobody can be elected.
+ * Handles ElectLeaders. A partition's only replica is its preferred leader, so either no election
+ * is needed or no leader is available.
  */
 public final class ElectLeadersHandler implements RequestHandler<ElectLeadersRequestData> {
     private final Services services;
@@ -31,7 +31,7 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
     public void handle(Request<ElectLeadersRequestData> request) {
         var response = new ElectLeadersResponseData();
         Errors refusal = refusal(request);
-        if (request.version() > 0) { // version 0 has errors of partitions only
+        if (request.version() > 0) { // version 0 has only per-partition errors
             response.setErrorCode(refusal.code());
         }
         if (request.message().topicPartitions() != null) {
@@ -67,7 +67,7 @@ public final class ElectLeadersHandler implements RequestHandler<ElectLeadersReq
         }
     }
 
-    /** Leaves out the partitions that need no election, as Kafka does. */
+    /** Reports on all partitions, omitting those that need no election, as Kafka does. */
     private void electAll(
             Request<ElectLeadersRequestData> request, ElectLeadersResponseData response) {
         for (Topic topic : services.topics().all(Services.tenant(request.connection()))) {

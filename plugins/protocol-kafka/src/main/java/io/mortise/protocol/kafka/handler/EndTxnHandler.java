@@ -10,7 +10,7 @@ import io.mortise.protocol.kafka.session.RequestHandler;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 
-/** Commits or aborts a transaction. */
+/** Handles EndTxn, which commits or aborts a transaction. */
 record EndTxnHandler(TransactionCalls calls) implements RequestHandler<EndTxnRequestData> {
     private static final int WITH_FENCED = 2;
     private static final int RAISES_EPOCH = 5;

@@ -8,10 +8,14 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureK
 
 /** Kafka's feature flags (KIP-584). Their levels are fixed by the release of this plugin. */
 enum Features {
-    /** 4.3-IV0. No KRaft log stands behind it: tools read the release of Kafka off it. */
+    /**
+     * Level 4.3-IV0. There is no KRaft log; tools use this level to determine the Kafka release.
+     */
     METADATA("metadata.version", 30, 30),
 
-    /** Transactions that raise the epoch and enlist their partitions by writing (KIP-890). */
+    /**
+     * Transactions that bump the producer epoch and add partitions implicitly on write (KIP-890).
+     */
     TRANSACTION("transaction.version", 0, 2),
 
     /** Share groups of KIP-932. */
@@ -23,7 +27,7 @@ enum Features {
     /** Consumer groups of KIP-848. */
     GROUP("group.version", 0, 1);
 
-    /** From this version of ApiVersions on a supported feature may have 0 as its lowest level. */
+    /** The first ApiVersions version in which a supported feature may have a minimum level of 0. */
     private static final short WITH_LEVEL_0 = 4;
 
     private final String key;
@@ -36,7 +40,7 @@ enum Features {
         this.level = (short) level;
     }
 
-    /** The level in force; 0, which means off, for a feature that is not known here. */
+    /** Returns the finalized level of a feature, or 0 (disabled) if the feature is unknown. */
     static short level(String key) {
         for (Features feature : values()) {
             if (feature.key.equals(key)) {
@@ -46,7 +50,7 @@ enum Features {
         return 0;
     }
 
-    /** Adds all of them to an answer of that version. */
+    /** Adds all features to an ApiVersions response of the given version. */
     static ApiVersionsResponseData addTo(ApiVersionsResponseData response, short version) {
         for (Features feature : values()) {
             if (feature.lowest > 0 || version >= WITH_LEVEL_0) {

@@ -12,7 +12,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
-/** Hands out batches as they are on the log, in fetch sessions (KIP-227) or without. */
+/**
+ * Handles Fetch, with or without a fetch session (KIP-227). Batches are returned as they are
+ * stored.
+ */
 public final class FetchHandler implements RequestHandler<FetchRequestData> {
     private static final int CONSUMER = -1;
     private static final short TOPIC_IDS = 13;
@@ -38,7 +41,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
             refuse(request, Errors.INVALID_REQUEST);
         } else if (session != null && session.busy()) {
             session.whenFree(() -> handle(request));
-            if (namesAll(asked)) { // a consumer that closes does not wait for its long poll
+            if (namesAll(asked)) { // a closing consumer must not wait for its long poll
                 session.hurry();
             }
         } else if (namesAll(asked)) {
@@ -59,7 +62,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
         request.respond(new FetchResponseData().setErrorCode(error.code()));
     }
 
-    /** A request that names every partition ends the session that it comes in. */
+    /** Handles a full fetch request, which closes the session that it refers to. */
     private void fetchAll(Request<FetchRequestData> request, @Nullable FetchSession ended) {
         if (ended != null) {
             sessions.close(ended);

@@ -30,19 +30,26 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One fetch: reads partition after partition until the bytes asked for are there; if they are not,
- * waits until a log moves or the time is over, and reads again. On the connection's loop.
+ * Executes one fetch request. Reads the partitions in turn; if there are too few bytes, waits until
+ * a log advances or the wait time expires, and reads again. Confined to the connection's event
+ * loop.
  */
 final class FetchOperation {
     private static final Logger LOG = LoggerFactory.getLogger(FetchOperation.class);
 
-    /** No response is larger, whatever is asked, but for one batch that is. */
+    /**
+     * The maximum record bytes in a response, regardless of the request. A single larger batch is
+     * still returned.
+     */
     private static final int MAX_RESPONSE_BYTES = 32 << 20;
 
-    /** A response takes at most this part of the memory that is left for responses. */
+    /** A response may use at most the remaining response memory divided by this value. */
     private static final int ROOM_DIVISOR = 2;
 
-    /** A read returns one batch however little is asked; this is their usual limit. */
+    /**
+     * The usual maximum batch size. A read returns at least one batch, however few bytes are
+     * requested.
+     */
     private static final int BATCH_BYTES = 1 << 20;
 
     /**
@@ -57,7 +64,10 @@ final class FetchOperation {
     private final @Nullable FetchSession session;
     private final boolean whole;
 
-    /** Consumers of committed transactions see less. */
+    /**
+     * The offset bound for reads: the last stable offset for read_committed, otherwise the high
+     * watermark.
+     */
     private final Visibility sees;
 
     private @Nullable ScheduledFuture<?> deadline;
@@ -90,26 +100,26 @@ final class FetchOperation {
         this.timeOver = request.message().maxWaitMs() <= 0;
     }
 
-    /** How far a consumer of that {@code isolation.level} sees. */
+    /** Returns the visibility for a consumer's {@code isolation.level}. */
     static Visibility visibility(byte isolationLevel) {
         return isolationLevel == IsolationLevel.READ_COMMITTED.id()
                 ? Visibility.STABLE
                 : Visibility.COMMITTED;
     }
 
-    /** Of partitions that are named for once; each is answered. */
+    /** Creates a fetch without a session. The response includes every partition. */
     static FetchOperation withoutSession(
             Services services, Request<FetchRequestData> request, FetchTargets targets) {
         return new FetchOperation(services, request, targets, null, true);
     }
 
-    /** The first of a session: each partition is answered. */
+    /** Creates the first fetch of a session. The response includes every partition. */
     static FetchOperation ofNewSession(
             Services services, Request<FetchRequestData> request, FetchSession session) {
         return new FetchOperation(services, request, session.targets(), session, true);
     }
 
-    /** A later one of a session: partitions with news are answered. */
+    /** Creates an incremental fetch. The response includes only partitions with changes. */
     static FetchOperation inSession(
             Services services, Request<FetchRequestData> request, FetchSession session) {
         return new FetchOperation(services, request, session.targets(), session, false);
@@ -163,10 +173,13 @@ final class FetchOperation {
         decide();
     }
 
-    /** Returns false if the answer comes later; then {@link #readOn} is called again. */
+    /**
+     * Reads one partition. Returns false if the read completes asynchronously; {@link #readOn} is
+     * then called again.
+     */
     private boolean read(FetchSlot slot, Partition log, int maxBytes) {
         if (connection.memory().responseRoom() < BATCH_BYTES && !connection.isNextToSend(request)) {
-            settled = true; // records would only wait in memory; the client fetches again
+            settled = true; // records would only wait in memory; the client retries
             return true;
         }
         long offset = slot.readOffset();
@@ -175,7 +188,8 @@ final class FetchOperation {
             take(slot, cached);
             return true;
         }
-        // The callback may come before read() returns: then this loop goes on instead of it.
+        // If the callback runs before read() returns, the caller's loop continues instead of the
+        // callback.
         boolean[] turn = new boolean[2];
         Registration expected = connection.memory().chargeResponse(Math.max(maxBytes, BATCH_BYTES));
         log.read(
@@ -208,7 +222,8 @@ final class FetchOperation {
     }
 
     /**
-     * Only errors that consumers expect of a fetch; they ask again after NOT_LEADER_OR_FOLLOWER.
+     * Maps a refusal to an error that consumers expect from a fetch. They retry after
+     * NOT_LEADER_OR_FOLLOWER.
      */
     private static Errors error(Refusal refusal) {
         Errors error = RefusalErrors.of(refusal);
@@ -243,7 +258,11 @@ final class FetchOperation {
             bytes += records.sizeInBytes();
             afterRecords = next;
         } catch (IOException e) {
-            LOG.error("cannot read at offset {}", slot.fetchOffset(), e);
+            LOG.error(
+                    "Cannot read records at offset {} for a fetch; the partition fails with"
+                            + " KAFKA_STORAGE_ERROR",
+                    slot.fetchOffset(),
+                    e);
             slot.fail(Errors.KAFKA_STORAGE_ERROR);
             settled = true;
         }
@@ -342,7 +361,7 @@ final class FetchOperation {
         leaveSession();
     }
 
-    /** The rules changed while it read. */
+    /** Repeats the authorization check because the access rules changed during the read. */
     private void askAgain() {
         targets.refresh(services, connection);
         for (int i = 0; i < targets.size(); i++) {

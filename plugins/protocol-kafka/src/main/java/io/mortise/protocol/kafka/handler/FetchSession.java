@@ -22,12 +22,12 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * The partitions that a client keeps fetching (KIP-227): it names them once, then only what
- * changes. Lives as long as its connection at most, on whose loop everything here happens but
- * {@link #lastUsedNanos}.
+ * A fetch session (KIP-227): the partitions that a client lists once and then updates
+ * incrementally. It ends with its connection at the latest. Confined to the connection's event
+ * loop, except for {@link #lastUsedNanos}.
  */
 final class FetchSession {
-    /** A topic with the partitions asked for. */
+    /** A topic and its requested partitions. */
     private record Topic(FetchedTopic fetched, Map<Integer, FetchSlot> slots) {}
 
     private final int id;
@@ -36,7 +36,7 @@ final class FetchSession {
     private final long createdNanos;
     private final FetchTargets targets = new FetchTargets();
 
-    /** By {@link Uuid}, or by name in versions before 13. */
+    /** The topics by {@link Uuid}, or by name before version 13. */
     private final Map<Object, Topic> topics = new HashMap<>();
 
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
@@ -61,7 +61,7 @@ final class FetchSession {
         return owner;
     }
 
-    /** Whether its topics are named by id. */
+    /** Returns true if the session identifies topics by id. */
     boolean byId() {
         return byId;
     }
@@ -83,18 +83,18 @@ final class FetchSession {
         return targets;
     }
 
-    /** Partitions asked for. */
+    /** Returns the number of partitions in the session. */
     int size() {
         return targets.size();
     }
 
-    /** The next request was taken. */
+    /** Advances the epoch after a request is accepted. */
     void advance(long nowNanos) {
         epoch = FetchMetadata.nextEpoch(epoch);
         lastUsedNanos = nowNanos;
     }
 
-    /** Partitions named anew or differently, then those that are not wanted any more. */
+    /** Adds or updates the changed partitions, then removes the forgotten ones. */
     void update(List<FetchTopic> changed, List<ForgottenTopic> forgotten) {
         for (FetchTopic asked : changed) {
             if (!asked.partitions().isEmpty()) {
@@ -150,9 +150,9 @@ final class FetchSession {
     }
 
     /**
-     * A fetch of this session is under way until {@link #release}.
+     * Marks the session as busy with a fetch until {@link #release} is called.
      *
-     * @param answer has it answered without waiting any longer
+     * @param answer makes the fetch respond without waiting further
      */
     void acquire(Runnable answer) {
         answerNow = answer;
@@ -162,19 +162,24 @@ final class FetchSession {
         return answerNow != null;
     }
 
-    /** The fetch under way need not wait any longer: its client goes on to something else. */
+    /** Makes the pending fetch, if any, respond without waiting further. */
     void hurry() {
         if (answerNow != null) {
             answerNow.run();
         }
     }
 
-    /** What to do when the fetch under way is answered: requests of a session go in order. */
+    /**
+     * Queues a task to run after the pending fetch responds, so that a session's requests are
+     * handled in order.
+     */
     void whenFree(Runnable next) {
         waiting.add(next);
     }
 
-    /** It was closed or has given way. A fetch under way is still answered. Any thread. */
+    /**
+     * Ends the session after it is closed or evicted. A pending fetch still responds. Thread-safe.
+     */
     void end() {
         if (!owner.loop().inEventLoop()) {
             owner.loop().execute(this::end);

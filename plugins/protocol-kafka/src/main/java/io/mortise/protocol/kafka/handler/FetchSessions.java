@@ -22,28 +22,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The fetch sessions of a broker (KIP-227), at most so many, with at most so many partitions. When
- * they are full, one that was not used for two minutes gives way, else the smallest one older than
- * that, if it is not larger than the newcomer; else the client gets none and names its partitions
- * each time. A session is known to the connection that made it alone, and ends with it. Any thread.
+ * The broker's cache of fetch sessions (KIP-227), limited in sessions and partitions. When it is
+ * full, a session that has been idle for two minutes is evicted, or else the smallest session older
+ * than two minutes that is not larger than the new one. If there is none, the client gets no
+ * session and sends full fetch requests. A session is visible only to its connection and ends with
+ * it. Thread-safe.
  *
- * <p>Kafka's own {@code FetchManager} is not used: it keeps a copy of every partition beside our
- * {@link FetchSlot}s, builds a map of all of them for each fetch, registers meters in a registry of
- * the whole JVM, and takes locks that one event loop does not need. Sessions do not outlive their
- * connection, because no known client resumes one, and it would have to be bound to a principal. A
- * client that reconnects pays one more round trip, as after an eviction.
+ * <p>Kafka's {@code FetchManager} is not used: it would duplicate every {@link FetchSlot}, builds a
+ * map of all partitions for each fetch, registers meters in a JVM-wide registry, and takes locks
+ * that a single event loop does not need. Sessions do not outlive their connection because no known
+ * client resumes one, and they would have to be bound to a principal. A client that reconnects
+ * needs one more round trip, as after an eviction.
  */
 public final class FetchSessions {
     private static final long EVICTION_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** About 150 bytes each, 100 more while watched, 300 more where each topic has one. */
+    /**
+     * The average number of partitions allowed per session. Each takes about 150 bytes, plus 100
+     * while watched and 300 if it is the only one of its topic.
+     */
     private static final int PARTITIONS_PER_SLOT = 100;
 
     private static final long SEARCH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int MAX_NAME_LENGTH = 249;
 
-    /** A session and what is counted of it. {@code partitions} is guarded by the cache. */
+    /** A session and its accounted size. {@code partitions} is guarded by the cache's lock. */
     private static final class Entry {
         private final FetchSession session;
         private final GenericFutureListener<Future<Void>> onClose;
@@ -67,9 +71,9 @@ public final class FetchSessions {
     private long nextSearchNanos;
 
     /**
-     * Empty.
+     * Creates an empty cache.
      *
-     * @param slots at most so many sessions; 0: none is ever granted
+     * @param slots the maximum number of sessions; 0 disables sessions
      */
     public FetchSessions(PluginContext context, int slots) {
         this.clock = context.clock();
@@ -84,11 +88,11 @@ public final class FetchSessions {
         this.evicted =
                 metrics.counter(
                         "mortise_kafka_fetch_sessions_evicted_total",
-                        "fetch sessions that gave way to others");
+                        "fetch sessions evicted to make room for others");
         this.refused =
                 metrics.counter(
                         "mortise_kafka_fetch_sessions_refused_total",
-                        "fetch sessions not granted because there was no room");
+                        "fetch sessions not granted because the session cache was full");
         metrics.gauge("mortise_kafka_fetch_sessions", "open fetch sessions", entries::size);
         metrics.gauge(
                 "mortise_kafka_fetch_session_partitions",
@@ -96,13 +100,16 @@ public final class FetchSessions {
                 () -> partitions);
     }
 
-    /** The connection's session of that id, or null. */
+    /** Returns the connection's session with this id, or null. */
     @Nullable FetchSession find(KafkaConnection owner, int id) {
         Entry entry = entries.get(id);
         return entry == null || entry.session.owner() != owner ? null : entry.session;
     }
 
-    /** A session with what a full fetch names, or null if it gets none. The connection's loop. */
+    /**
+     * Opens a session for the partitions of a full fetch, or returns null if none is granted.
+     * Called on the connection's event loop.
+     */
     @Nullable FetchSession open(KafkaConnection owner, FetchRequestData asked, boolean byId) {
         int size = sizeOf(asked.topics());
         if (size == 0 || !namesAreShort(asked.topics())) {
@@ -128,7 +135,10 @@ public final class FetchSessions {
         return size;
     }
 
-    /** A session keeps names; no topic's is longer. */
+    /**
+     * Returns true if no name exceeds the maximum topic name length. This limits the memory of a
+     * session.
+     */
     private static boolean namesAreShort(List<FetchTopic> topics) {
         for (FetchTopic topic : topics) {
             if (topic.topic().length() > MAX_NAME_LENGTH) {
@@ -159,10 +169,10 @@ public final class FetchSessions {
     }
 
     /**
-     * The next request of a session: its epoch counts and its changes hold from now on. The
-     * connection's loop.
+     * Advances a session's epoch and applies the changes in the request. Called on the connection's
+     * event loop.
      *
-     * @return false if the session has outgrown its bounds and is gone
+     * @return false if the session exceeded its limits and was closed
      */
     boolean advance(FetchSession session, FetchRequestData asked) {
         session.advance(clock.nanoTime());
@@ -181,7 +191,7 @@ public final class FetchSessions {
     private synchronized boolean resize(FetchSession session) {
         Entry entry = entries.get(session.id());
         if (entry == null || entry.session != session) {
-            return true; // evicted meanwhile: this fetch is answered, the next is not
+            return true; // already evicted: this fetch succeeds, the next one fails
         }
         partitions += session.size() - entry.partitions;
         entry.partitions = session.size();
@@ -194,7 +204,7 @@ public final class FetchSessions {
         return true;
     }
 
-    /** Forgets a session. */
+    /** Closes a session and removes it from the cache. */
     void close(FetchSession session) {
         Entry entry = entries.get(session.id());
         if (entry != null && entry.session == session) {
@@ -215,7 +225,10 @@ public final class FetchSessions {
         }
     }
 
-    /** Where no session can give way, the next client asks in vain for a while, cheaply. */
+    /**
+     * Evicts sessions if necessary. After an unsuccessful search, requests are refused for a short
+     * time without searching.
+     */
     private boolean makeRoom(int size) {
         if (partitions + size <= maxPartitions && entries.size() < slots) {
             return true;

@@ -24,8 +24,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * One partition of a fetch: what was asked, what was found so far, and in a session what the client
- * was told before. Keeps nothing of the request: a session outlives it. Event loop.
+ * The state of one partition in a fetch: the request parameters, the result so far and, in a
+ * session, the values last sent to the client. Holds no reference to the request, because a session
+ * outlives it. Confined to the event loop.
  */
 final class FetchSlot {
     private static final int ANY_EPOCH = -1;
@@ -36,13 +37,13 @@ final class FetchSlot {
     private final FetchedTopic topic;
     private final int index;
 
-    // asked
+    // Request parameters.
     private int currentLeaderEpoch;
     private int lastFetchedEpoch;
     private long fetchOffset;
     private int maxBytes;
 
-    // found
+    // Result of the current read.
     private @Nullable Partition partition;
     private Errors error = Errors.NONE;
     private @Nullable EpochEndOffset diverging;
@@ -55,7 +56,7 @@ final class FetchSlot {
 
     private @Nullable Watch watch;
 
-    // told
+    // Values last sent to the client.
     private long toldHighWatermark = UNKNOWN;
     private long toldLogStart = UNKNOWN;
     private Errors toldError = Errors.NONE;
@@ -66,7 +67,7 @@ final class FetchSlot {
         ask(asked);
     }
 
-    /** The client asks for something else of the same partition. */
+    /** Updates the request parameters of the partition. */
     void ask(FetchPartition asked) {
         currentLeaderEpoch = asked.currentLeaderEpoch();
         lastFetchedEpoch = asked.lastFetchedEpoch();
@@ -97,17 +98,20 @@ final class FetchSlot {
         error = found;
     }
 
-    /** Null if there is nothing to read or wait for: an error, or a log that went another way. */
+    /** Returns the partition, or null if it has an error or a diverging epoch. */
     @Nullable Partition readable() {
         return error == Errors.NONE && diverging == null ? partition : null;
     }
 
-    /** Whether to answer at once, whatever the bytes: an error that was not told yet. */
+    /**
+     * Returns true if the fetch must respond immediately because the error changed or the epoch
+     * diverges.
+     */
     boolean settled() {
         return diverging != null || error != toldError;
     }
 
-    /** Looks at topic, epochs and bounds before a read. */
+    /** Validates the topic, leader epochs and fetch offset before a read. */
     void check(Visibility visibility) {
         sees = visibility;
         skipped = null;
@@ -142,7 +146,7 @@ final class FetchSlot {
         }
     }
 
-    /** KIP-595: the client's last batch may be of a history that was cut off. */
+    /** Returns true if the client's last fetched batch was truncated from the log (KIP-595). */
     private boolean checkDivergence(Partition log) {
         if (lastFetchedEpoch == ANY_EPOCH) {
             return false;
@@ -155,13 +159,18 @@ final class FetchSlot {
         return diverging != null;
     }
 
-    /** Whether something became visible, or the leadership changed, since {@link #check}. */
+    /**
+     * Returns true if new records became visible or the leader epoch changed since {@link #check}.
+     */
     boolean moved() {
         Partition log = readable();
         return log != null && (end(log) != seenEnd || log.leaderEpoch() != seenEpoch);
     }
 
-    /** Tells {@code targets} when the log that {@link #check} found moves, unless it does so. */
+    /**
+     * Notifies {@code targets} when the log found by {@link #check} advances. Does nothing if
+     * already registered.
+     */
     void watch(Executor loop, FetchTargets targets) {
         Partition log = readable();
         if (watch != null && watch.log().equals(log) && watch.sees() == sees) {
@@ -180,7 +189,7 @@ final class FetchSlot {
         }
     }
 
-    /** What was found is not handed out if the topic may not be read any more. */
+    /** Discards the records that were read if the topic is no longer readable. */
     void mindTopic() {
         if (topic.error() != Errors.NONE) {
             error = topic.error();
@@ -188,20 +197,24 @@ final class FetchSlot {
         }
     }
 
-    /** One past the last offset that the client may see. */
+    /** Returns the offset after the last record that is visible to the client. */
     long end(Partition log) {
         return sees == Visibility.STABLE ? log.lastStableOffset() : log.highWatermark();
     }
 
     /**
-     * @param end one past the last offset of what was found
+     * Takes ownership of the records that were read.
+     *
+     * @param end the offset after the last of these records
      */
     void take(RecordSlices found, long end) {
         records = found;
         recordsEnd = end;
     }
 
-    /** How many offsets the records that were found span, from the one that was asked for. */
+    /**
+     * Returns the number of offsets from the read offset to the end of the records that were read.
+     */
     long offsetsFound() {
         return records == null ? 0 : recordsEnd - readOffset();
     }
@@ -214,7 +227,10 @@ final class FetchSlot {
         }
     }
 
-    /** Whether an incremental answer tells of it (KIP-227): records, errors, moved bounds. */
+    /**
+     * Returns true if an incremental response must include this partition (KIP-227), because it has
+     * records, an error or changed offsets.
+     */
     boolean isNews() {
         Partition log = partition;
         return records != null
@@ -226,7 +242,7 @@ final class FetchSlot {
                 || log.logStartOffset() != toldLogStart;
     }
 
-    /** Tells of the records that {@link #answer} will hand over. */
+    /** Reports to tracing the records that {@link #answer} will return. */
     void trace(Tracing tracing, Tracing.Peer peer) {
         Topic known = topic.topic();
         if (records != null && known != null) {
@@ -266,7 +282,7 @@ final class FetchSlot {
         topic.answerIn(response).partitions().add(data);
     }
 
-    /** Whose records the client is to pass over. */
+    /** Returns the aborted transactions whose records the client must skip. */
     private List<AbortedTransaction> aborted(Partition log) {
         return log.abortedTransactions(readOffset(), recordsEnd).stream()
                 .map(

@@ -20,16 +20,16 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
-/** The topics and partitions of one fetch, or of a session's fetches. Event loop. */
+/** The topics and partitions of one fetch or fetch session. Confined to the event loop. */
 final class FetchTargets implements ClientNotes.Fetched {
     private final List<FetchedTopic> topics = new ArrayList<>(4);
     private final List<FetchSlot> slots = new ArrayList<>(4);
     private int first;
 
-    /** The fetch that waits for a log to move. */
+    /** The callback of the fetch that is waiting for a log to advance, or null. */
     private @Nullable Runnable waiter;
 
-    /** What one request names, in its order. */
+    /** Creates the targets of one request, in request order. */
     static FetchTargets of(List<FetchTopic> asked) {
         FetchTargets targets = new FetchTargets();
         for (FetchTopic topic : asked) {
@@ -64,21 +64,21 @@ final class FetchTargets implements ClientNotes.Fetched {
         return slots.size();
     }
 
-    /** The partition that is read at that place of the order. */
+    /** Returns the partition at the given position in the current read order. */
     FetchSlot slot(int place) {
         int index = first + place;
         return slots.get(index < slots.size() ? index : index - slots.size());
     }
 
     /**
-     * The next fetch begins at that place of the present order: after what was answered with
-     * records, so that a busy partition does not keep the others from their turn.
+     * Rotates the read order so that the next fetch starts at the given position. Starting after
+     * the partitions that returned records prevents a busy partition from starving the others.
      */
     void beginAt(int place) {
         first = slots.isEmpty() ? 0 : (first + place) % slots.size();
     }
 
-    /** Looks at topics and rights as they are now. */
+    /** Resolves the topics and checks authorization again. */
     void refresh(Services services, KafkaConnection connection) {
         for (FetchedTopic topic : topics) {
             topic.refresh(services, connection);
@@ -86,9 +86,9 @@ final class FetchTargets implements ClientNotes.Fetched {
     }
 
     /**
-     * Runs {@code moved} whenever a log has moved, until {@link #endWait}. The logs stay watched
-     * after that, until {@link #unwatch} or until they move while nobody waits: the next fetch of a
-     * session does not register with a thousand quiet partitions again.
+     * Runs {@code moved} whenever a log advances, until {@link #endWait}. A log stays watched until
+     * {@link #unwatch} or until it advances while no fetch is waiting, so a session's next fetch
+     * need not register with all idle partitions again.
      */
     void await(Executor loop, Runnable moved) {
         waiter = moved;
@@ -97,7 +97,7 @@ final class FetchTargets implements ClientNotes.Fetched {
         }
     }
 
-    /** The log of a watched partition may have moved. */
+    /** Called when the log of a watched partition may have advanced. */
     void advanced(FetchSlot slot) {
         if (waiter == null) {
             slot.unwatch();

@@ -15,7 +15,9 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A topic as a fetch names it: by id, or by name in versions before 13. Event loop. */
+/**
+ * A topic in a fetch, identified by id, or by name before version 13. Confined to the event loop.
+ */
 final class FetchedTopic {
     private final Uuid id;
     private final String name;
@@ -30,7 +32,7 @@ final class FetchedTopic {
         this.known = name.isEmpty() ? TopicIds.mortise(id) : null;
     }
 
-    /** Finds the topic of that name or id as it is now, and asks for the right to read it. */
+    /** Resolves the topic and checks that the client may read it. */
     void refresh(Services services, KafkaConnection connection) {
         Topic found =
                 known == null ? services.find(connection, name) : services.find(connection, known);
@@ -38,7 +40,7 @@ final class FetchedTopic {
         topic = error == Errors.NONE ? found : null;
     }
 
-    /** Null exactly if there is an {@link #error}. */
+    /** Returns the topic, which is null if and only if there is an {@link #error}. */
     @Nullable Topic topic() {
         return topic;
     }
@@ -47,7 +49,7 @@ final class FetchedTopic {
         return error;
     }
 
-    /** Its place in a response, made when the first of its partitions is answered. */
+    /** Returns the topic's entry in the response, creating it for the first partition. */
     FetchableTopicResponse answerIn(FetchResponseData response) {
         FetchableTopicResponse place = answer;
         if (place == null) {
@@ -58,7 +60,7 @@ final class FetchedTopic {
         return place;
     }
 
-    /** The response is on its way. */
+    /** Drops the reference to the response entry once the response is complete. */
     void forgetAnswer() {
         answer = null;
     }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Where a group or a transactional id is coordinated: here. */
+/** Handles FindCoordinator. This node coordinates all groups and transactional ids. */
 public final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequestData> {
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;

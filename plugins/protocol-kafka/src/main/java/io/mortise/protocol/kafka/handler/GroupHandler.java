@@ -21,8 +21,8 @@ import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the requests about groups share: they need the coordinator of the client's tenant, which may
- * not be there yet.
+ * The base class for group request handlers. It looks up the coordinator of the client's tenant,
+ * which may not have started yet.
  */
 abstract class GroupHandler<Q extends ApiMessage> implements RequestHandler<Q> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHandler.class);
@@ -43,21 +43,25 @@ abstract class GroupHandler<Q extends ApiMessage> implements RequestHandler<Q> {
         }
     }
 
-    /** Checks rights, asks, answers. */
+    /** Authorizes the request, calls the coordinator and responds. */
     abstract void handle(Request<Q> request, Groups groups);
 
-    /** The answer that says only what went wrong. */
+    /** Returns a response that contains only the error. */
     abstract ApiMessage failed(Request<Q> request, Errors error);
 
     /**
-     * Answers when the coordinator does; it puts errors in its answers, or throws that it is still
-     * loading or has no memory. Anything else is a bug.
+     * Responds when the coordinator's future completes. The coordinator reports errors in its
+     * responses, and fails the future only while loading or out of memory. Any other failure is a
+     * bug and is logged.
      */
     final void respond(Request<Q> request, CompletableFuture<? extends ApiMessage> answer) {
         answer.whenComplete(
                 (body, thrown) -> {
                     if (thrown != null && !isExpected(Errors.maybeUnwrapException(thrown))) {
-                        LOG.error("the group coordinator failed on {}", request.header(), thrown);
+                        LOG.error(
+                                "Unexpected error in the group coordinator while handling {}",
+                                request.header(),
+                                thrown);
                     }
                     request.respond(
                             thrown == null ? body : failed(request, Errors.forException(thrown)));

@@ -26,12 +26,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * How {@link DescribeGroupsHandler} reads and makes the messages of one kind of group. Kafka's
- * classes for the four kinds have the same fields, but no common type.
+ * Gives {@link DescribeGroupsHandler} access to the messages of one type of group. Kafka's classes
+ * for the four types have the same fields but no common supertype.
  *
  * @param <Q> the request
  * @param <D> the description of one group
- * @param topics those that a description names: the client has to be allowed to see them all
+ * @param topics returns the topics in a description, all of which the client must be allowed to
+ *     describe
  */
 record GroupKind<Q, D>(
         Function<Q, List<String>> groupIds,
@@ -43,17 +44,20 @@ record GroupKind<Q, D>(
         Failure<D> failure,
         Function<List<D>, ApiMessage> response) {
 
-    /** Asks the coordinator. */
+    /** Requests group descriptions from the coordinator. */
     interface Lookup<D> {
         CompletableFuture<List<D>> describe(Groups groups, GroupClient client, List<String> ids);
     }
 
-    /** Makes a description that says only what went wrong. */
+    /** Creates a description that contains only an error. */
     interface Failure<D> {
         D of(String groupId, Errors error, @Nullable String message);
     }
 
-    /** Its assignments are opaque, so it names no topic. */
+    /**
+     * Returns the accessors for classic groups. Their assignments are opaque, so no topics are
+     * checked.
+     */
     static GroupKind<DescribeGroupsRequestData, DescribeGroupsResponseData.DescribedGroup>
             classic() {
         return new GroupKind<>(
@@ -71,7 +75,7 @@ record GroupKind<Q, D>(
                 all -> new DescribeGroupsResponseData().setGroups(all));
     }
 
-    /** KIP-848. */
+    /** Returns the accessors for consumer groups (KIP-848). */
     static GroupKind<
                     ConsumerGroupDescribeRequestData,
                     ConsumerGroupDescribeResponseData.DescribedGroup>
@@ -91,7 +95,7 @@ record GroupKind<Q, D>(
                 all -> new ConsumerGroupDescribeResponseData().setGroups(all));
     }
 
-    /** KIP-932. */
+    /** Returns the accessors for share groups (KIP-932). */
     static GroupKind<ShareGroupDescribeRequestData, ShareGroupDescribeResponseData.DescribedGroup>
             share() {
         return new GroupKind<>(
@@ -109,7 +113,7 @@ record GroupKind<Q, D>(
                 all -> new ShareGroupDescribeResponseData().setGroups(all));
     }
 
-    /** KIP-1071. */
+    /** Returns the accessors for streams groups (KIP-1071). */
     static GroupKind<
                     StreamsGroupDescribeRequestData,
                     StreamsGroupDescribeResponseData.DescribedGroup>

@@ -10,11 +10,11 @@ import io.mortise.protocol.kafka.session.ApiTable;
 import io.mortise.protocol.kafka.share.ShareSessions;
 import io.mortise.spi.protocol.Audit;
 
-/** Every API that is served. */
+/** Registers the request handlers of the supported APIs. */
 public final class Handlers {
     private Handlers() {}
 
-    /** The table that is advertised and dispatched by. */
+    /** Builds the table that is used to advertise APIs and to dispatch requests. */
     public static ApiTable table(
             Services services,
             FetchSessions sessions,
@@ -82,7 +82,7 @@ public final class Handlers {
                 .add(Api.LIST_TRANSACTIONS, new ListTransactionsHandler(services, calls));
     }
 
-    /** None of these changes anything, so none is audited. */
+    /** Adds the cluster APIs. They change nothing, so they are not audited. */
     private static void addCluster(ApiTable apis, Services services, GroupCoordinators groups) {
         apis.add(Api.ALTER_REPLICA_LOG_DIRS, new AlterReplicaLogDirsHandler(services))
                 .add(Api.ELECT_LEADERS, new ElectLeadersHandler(services))

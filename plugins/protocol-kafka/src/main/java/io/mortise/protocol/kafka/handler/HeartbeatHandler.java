@@ -12,7 +12,7 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A classic member is alive. */
+/** Handles Heartbeat, which keeps a member of a classic group alive. */
 public final class HeartbeatHandler extends GroupHandler<HeartbeatRequestData> {
     public HeartbeatHandler(GroupCoordinators coordinators) {
         super(coordinators);

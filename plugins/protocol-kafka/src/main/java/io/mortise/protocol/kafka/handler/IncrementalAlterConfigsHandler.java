@@ -14,7 +14,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.Alter
 
 import java.util.List;
 
-/** Changes single configs of topics and groups. */
+/** Handles IncrementalAlterConfigs, which changes individual configs of topics and groups. */
 public final class IncrementalAlterConfigsHandler
         implements RequestHandler<IncrementalAlterConfigsRequestData> {
     private final Services services;

@@ -15,7 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Gives producers their ids and epochs; a transactional one fences its predecessor by that. */
+/**
+ * Handles InitProducerId, which assigns a producer id and epoch. For a transactional id, this
+ * fences the previous producer.
+ */
 final class InitProducerIdHandler implements RequestHandler<InitProducerIdRequestData> {
     private static final int WITH_FENCED = 4;
 

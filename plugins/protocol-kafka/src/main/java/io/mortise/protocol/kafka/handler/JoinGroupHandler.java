@@ -12,12 +12,15 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Joins a classic group. */
+/** Handles JoinGroup for classic groups. */
 public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData> {
     private static final short WITH_INSTANCE_ID = 5;
     private static final short WITH_NULL_NAME = 7;
 
-    /** What a member says of its subscription stays in memory while it is in the group. */
+    /**
+     * The maximum size of a member's subscription metadata, which stays in memory while the member
+     * is in the group.
+     */
     private static final int MAX_METADATA_BYTES = 4 << 20;
 
     public JoinGroupHandler(GroupCoordinators coordinators) {
@@ -49,7 +52,10 @@ public final class JoinGroupHandler extends GroupHandler<JoinGroupRequestData> {
         return named(new JoinGroupResponseData().setErrorCode(error.code()), request.version());
     }
 
-    /** No protocol is the empty string before version 7, null since (KIP-559). */
+    /**
+     * Encodes a missing protocol name as an empty string before version 7, and as null from version
+     * 7 (KIP-559).
+     */
     private static JoinGroupResponseData named(JoinGroupResponseData answer, short version) {
         String name = answer.protocolName();
         boolean none = name == null || name.isEmpty();

@@ -15,7 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.List;
 
-/** Members leave a classic group: one before version 3, a list since. */
+/**
+ * Handles LeaveGroup for classic groups. A request has one member before version 3, and a list from
+ * version 3.
+ */
 public final class LeaveGroupHandler extends GroupHandler<LeaveGroupRequestData> {
     private static final short WITH_MEMBERS = 3;
 

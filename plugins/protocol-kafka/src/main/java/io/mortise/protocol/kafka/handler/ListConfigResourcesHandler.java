@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
 import java.util.List;
 
 /**
- * What has configs (KIP-1142): topics, brokers, and the groups on which some are set. Version 0
- * lists subscriptions to clients' metrics, of which there are none.
+ * Handles ListConfigResources (KIP-1142), which lists topics, brokers and groups that have configs.
+ * Version 0 lists client metrics subscriptions, of which there are none.
  */
 public final class ListConfigResourcesHandler
         implements RequestHandler<ListConfigResourcesRequestData> {

@@ -13,7 +13,10 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The groups that the client may see, by state and type. */
+/**
+ * Handles ListGroups, which lists the groups that the client may describe, filtered by state and
+ * type.
+ */
 public final class ListGroupsHandler extends GroupHandler<ListGroupsRequestData> {
     public ListGroupsHandler(GroupCoordinators coordinators) {
         super(coordinators);

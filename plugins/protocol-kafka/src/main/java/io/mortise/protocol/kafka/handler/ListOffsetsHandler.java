@@ -20,7 +20,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Offsets by timestamp, and of the ends of a log. */
+/**
+ * Handles ListOffsets, which looks up offsets by timestamp or returns the start or end of a log.
+ */
 public final class ListOffsetsHandler implements RequestHandler<ListOffsetsRequestData> {
     private static final int CONSUMER = -1;
     private static final short WITH_EPOCH = 4;
@@ -103,7 +105,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         }
     }
 
-    /** One past the last offset that the client may see. */
+    /** Returns the offset after the last record that is visible to the client. */
     private static long end(Request<ListOffsetsRequestData> request, Partition log) {
         byte isolation = request.message().isolationLevel();
         return FetchOperation.visibility(isolation) == Partition.Visibility.STABLE

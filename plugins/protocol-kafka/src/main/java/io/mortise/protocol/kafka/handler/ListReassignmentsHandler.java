@@ -10,7 +10,10 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/** None is ever under way: {@link AlterReassignmentsHandler} completes or refuses each at once. */
+/**
+ * Handles ListPartitionReassignments. The list is always empty, because {@link
+ * AlterReassignmentsHandler} completes or refuses each reassignment immediately.
+ */
 public final class ListReassignmentsHandler
         implements RequestHandler<ListPartitionReassignmentsRequestData> {
     @Override

@@ -15,7 +15,10 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The transactional ids that the client may describe, filtered as it asks (KIP-664). */
+/**
+ * Handles ListTransactions (KIP-664), which lists the matching transactional ids that the client
+ * may describe.
+ */
 record ListTransactionsHandler(Services services, TransactionCalls calls)
         implements RequestHandler<ListTransactionsRequestData> {
     @Override

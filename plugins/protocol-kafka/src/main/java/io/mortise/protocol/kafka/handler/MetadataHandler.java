@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Nodes and topics. A topic that is not there is created if the request allows it: the first answer
- * says LEADER_NOT_AVAILABLE, the client asks again.
+ * Handles Metadata, which returns nodes and topics. A missing topic is created if the request
+ * allows it; the first response then has LEADER_NOT_AVAILABLE and the client retries.
  */
 public final class MetadataHandler implements RequestHandler<MetadataRequestData> {
     private static final short EXPLICIT_AUTO_CREATE = 4;
@@ -49,7 +49,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     private final DefaultsWarnings warnings = new DefaultsWarnings();
     private final AtomicLong warnedNanos;
 
-    /** Why the last creation of a name failed: told once to the next who asks. */
+    /**
+     * The error of the last failed automatic creation of each topic. It is returned once, to the
+     * next request for that topic.
+     */
     private final Map<String, Errors> failedCreations = new ConcurrentHashMap<>();
 
     public MetadataHandler(Services services) {
@@ -98,7 +101,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         }
     }
 
-    /** A topic is named by its id or by its name; beside an id the name is null or empty. */
+    /**
+     * Describes one topic, identified by id or by name. If an id is given, the name is null or
+     * empty.
+     */
     private MetadataResponseTopic one(
             Request<MetadataRequestData> request, MetadataRequestTopic asked) {
         @Nullable String name = asked.topicId().equals(Uuid.ZERO_UUID) ? asked.name() : null;
@@ -167,7 +173,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         return Errors.LEADER_NOT_AVAILABLE;
     }
 
-    /** The answer has room for a code alone: the log says which rule or limit it is. */
+    /**
+     * Records a failed creation. The response can carry only an error code, so the violated rule or
+     * limit is logged.
+     */
     private void failed(String key, Throwable thrown) {
         Errors error = creationError(thrown);
         if (failedCreations.size() < 1000) {

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Commits offsets: topics that are unknown or forbidden are answered here, the rest by the
+ * Handles OffsetCommit. Unknown and unauthorized topics are refused here; the rest go to the
  * coordinator.
  */
 public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestData> {

@@ -16,7 +16,10 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Forgets committed offsets of topics that a group does not subscribe to. */
+/**
+ * Handles OffsetDelete, which deletes the committed offsets of topics that a group does not
+ * subscribe to.
+ */
 public final class OffsetDeleteHandler extends GroupHandler<OffsetDeleteRequestData> {
     private final Services services;
 

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Committed offsets: of one group before version 8, of several since; of all topics when none is
- * named.
+ * Handles OffsetFetch, which returns committed offsets for one group, or for several from version
+ * 8. A null topic list requests all topics.
  */
 public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestData> {
     private static final short WITH_ERROR = 2;
@@ -125,7 +125,10 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
         return answer.thenApply(found -> merge(request, found, refused));
     }
 
-    /** The coordinator throws at a member that is gone or behind: an error of its group alone. */
+    /**
+     * Fetches one group's offsets. An exception for an unknown or stale member becomes an error of
+     * that group only.
+     */
     private CompletableFuture<OffsetFetchResponseGroup> offsets(
             Request<OffsetFetchRequestData> request, Groups groups, OffsetFetchRequestGroup asked) {
         return groups.fetchOffsets(client(request), asked, request.message().requireStable())
@@ -211,7 +214,9 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
                                 .toList());
     }
 
-    /** Before version 2 there is no place for an error but at the partitions. */
+    /**
+     * Returns a group's error result. Before version 2, errors can be reported only per partition.
+     */
     private static OffsetFetchResponseGroup failed(
             Request<OffsetFetchRequestData> request, OffsetFetchRequestGroup asked, Errors error) {
         OffsetFetchResponseGroup group =

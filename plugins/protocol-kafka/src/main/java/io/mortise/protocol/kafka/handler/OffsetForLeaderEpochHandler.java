@@ -17,7 +17,10 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetFo
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Where epochs ended, by which consumers notice truncation (KIP-320). */
+/**
+ * Handles OffsetForLeaderEpoch, which returns the end offsets of epochs so that consumers can
+ * detect truncation (KIP-320).
+ */
 public final class OffsetForLeaderEpochHandler
         implements RequestHandler<OffsetForLeaderEpochRequestData> {
     private final Services services;

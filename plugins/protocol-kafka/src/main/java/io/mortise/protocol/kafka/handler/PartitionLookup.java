@@ -9,7 +9,10 @@ import io.mortise.spi.broker.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** A partition, or why there is none: exactly one of the two says so. */
+/**
+ * The result of looking up a partition: either the partition with error NONE, or null with an
+ * error.
+ */
 record PartitionLookup(@Nullable Partition partition, Errors error) {
     static PartitionLookup of(@Nullable Topic topic, int index) {
         if (topic == null || index < 0 || index >= topic.partitionCount()) {
@@ -20,7 +23,7 @@ record PartitionLookup(@Nullable Partition partition, Errors error) {
                 partition, partition == null ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE);
     }
 
-    /** Checks the epoch that a client believes in; -1 for any. */
+    /** Validates the leader epoch that a client sent. The value -1 matches any epoch. */
     static Errors epochError(Partition partition, int epoch) {
         if (epoch == -1 || epoch == partition.leaderEpoch()) {
             return Errors.NONE;

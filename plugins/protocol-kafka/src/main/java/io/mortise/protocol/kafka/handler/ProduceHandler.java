@@ -8,7 +8,7 @@ import io.mortise.protocol.kafka.session.RequestHandler;
 
 import org.apache.kafka.common.message.ProduceRequestData;
 
-/** Appends record batches as they are. */
+/** Handles Produce, which appends record batches without re-encoding them. */
 public final class ProduceHandler implements RequestHandler<ProduceRequestData> {
     private final Services services;
     private final TransactionCalls transactions;

@@ -39,9 +39,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One produce request: its batches are sequenced one after the other, answered when all of them
- * have reached what {@code acks} asks. A log that is full or takes its time halts the connection in
- * the middle, so that nothing overtakes.
+ * Executes one produce request. Appends the batches in order and responds when all have reached the
+ * level that {@code acks} requests. If a log is full or an append is asynchronous, the connection
+ * is paused so that later requests cannot overtake this one.
  */
 final class ProduceOperation implements Runnable {
     private static final short ACKS_NONE = 0;
@@ -65,7 +65,7 @@ final class ProduceOperation implements Runnable {
     private @Nullable Topic topic;
     private Errors topicError = Errors.NONE;
 
-    /** What is being appended, and what its producer hears of that. */
+    /** The batch being appended. The following fields hold its state and response. */
     private ByteBuffer batch = NOTHING;
 
     private int batchRecords;
@@ -98,7 +98,7 @@ final class ProduceOperation implements Runnable {
         };
     }
 
-    /** Appends what is not appended yet, as far as that goes without waiting. */
+    /** Appends the remaining batches until one of them has to wait. */
     void appendRest() {
         while (nextTopic()) {
             if (!append(partitions.next())) {
@@ -142,7 +142,10 @@ final class ProduceOperation implements Runnable {
         return ours ? Errors.INVALID_TOPIC_EXCEPTION : error;
     }
 
-    /** Returns false if that takes its time: {@link #appendRest} goes on by itself then. */
+    /**
+     * Appends one partition's batch. Returns false if it has to wait; {@link #appendRest} is then
+     * called automatically later.
+     */
     private boolean append(PartitionProduceData data) {
         answer =
                 new PartitionProduceResponse()
@@ -158,7 +161,8 @@ final class ProduceOperation implements Runnable {
         }
         Partition led = known.partition(data.index());
         if (led != null) {
-            // Also of a refusal: without it, producers ask again instead of beginning anew.
+            // Error responses also need the log start offset; without it, producers retry instead
+            // of resetting their sequence.
             answer.setLogStartOffset(led.logStartOffset());
         }
         ByteBuffer bytes = data.records() instanceof MemoryRecords r ? r.buffer() : null;
@@ -268,7 +272,7 @@ final class ProduceOperation implements Runnable {
         return answered && settle(to, asked);
     }
 
-    /** The place of a batch is known that took its time. */
+    /** Resumes the request after an asynchronous append has been assigned offsets or refused. */
     @Override
     public void run() {
         Topic to = topic;
@@ -278,7 +282,10 @@ final class ProduceOperation implements Runnable {
         }
     }
 
-    /** Returns false if the log is full: it is tried again when there is room. */
+    /**
+     * Handles the result of an append. Returns false if the log is full; the append is retried when
+     * there is capacity.
+     */
     private boolean settle(Topic to, AckLevel asked) {
         Refusal refusal = placement.refusal();
         if (refusal == null) {
@@ -319,7 +326,7 @@ final class ProduceOperation implements Runnable {
             spans.completed(UNKNOWN_OFFSET, refusal);
         }
         Errors error = RefusalErrors.of(refusal);
-        boolean notOpen = error == Errors.LEADER_NOT_AVAILABLE; // which answers no produce request
+        boolean notOpen = error == Errors.LEADER_NOT_AVAILABLE; // not a valid error for Produce
         return refuse(notOpen ? Errors.NOT_LEADER_OR_FOLLOWER : error, refusal.message());
     }
 
@@ -382,7 +389,8 @@ final class ProduceOperation implements Runnable {
         }
         request.respondNothing();
         if (failed) {
-            // Nobody reads an answer: Kafka, too, disconnects to make the producer look again.
+            // With acks=0 there is no response. Like Kafka, disconnect so that the producer
+            // refreshes its metadata.
             connection.fail("a produce request with acks=0 was refused");
         }
     }

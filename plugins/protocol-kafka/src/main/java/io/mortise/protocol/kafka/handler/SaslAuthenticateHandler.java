@@ -13,7 +13,10 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a message of the chosen mechanism. A refused client is told so, then disconnected. */
+/**
+ * Handles SaslAuthenticate, which carries one message of the selected mechanism. A refused client
+ * receives the error and is then disconnected.
+ */
 public final class SaslAuthenticateHandler implements RequestHandler<SaslAuthenticateRequestData> {
     @Override
     public void handle(Request<SaslAuthenticateRequestData> request) {

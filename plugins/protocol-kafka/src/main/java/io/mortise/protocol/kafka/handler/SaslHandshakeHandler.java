@@ -11,8 +11,8 @@ import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Agrees on a mechanism. After version 0 its messages come without a header (KIP-43), after version
- * 1 as requests (KIP-152).
+ * Handles SaslHandshake, which selects a mechanism. After version 0, SASL messages are sent without
+ * a header (KIP-43); after version 1, as SaslAuthenticate requests (KIP-152).
  */
 public final class SaslHandshakeHandler implements RequestHandler<SaslHandshakeRequestData> {
     @Override

@@ -20,18 +20,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one request does to one user's SCRAM keys. Mechanisms are independent, as in Kafka, but a
- * password that was replaced or deleted never goes on working in another form.
+ * The changes that one request makes to one user's SCRAM keys. Mechanisms are independent, as in
+ * Kafka, but a replaced or deleted password never remains valid in another form.
  */
 final class ScramChange {
     private static final int MIN_ITERATIONS = 4_096;
 
-    /** librdkafka refuses more. */
+    /** The maximum iteration count that librdkafka accepts. */
     private static final int MAX_ITERATIONS = 1_000_000;
 
     private static final int MAX_SALT_BYTES = 256;
 
-    /** By Kafka's code, less one. */
+    /** The mechanisms, indexed by Kafka's code minus one. */
     private static final List<ScramMechanism> MECHANISMS =
             List.of(ScramMechanism.SHA_256, ScramMechanism.SHA_512);
 
@@ -40,12 +40,12 @@ final class ScramChange {
     private final List<ScramKeys> set = new ArrayList<>();
     private ApiError fault = ApiError.NONE;
 
-    /** Kafka's code of a mechanism. */
+    /** Returns Kafka's code for a mechanism. */
     static byte code(ScramMechanism mechanism) {
         return (byte) (MECHANISMS.indexOf(mechanism) + 1);
     }
 
-    /** The mechanism of a code, or null. */
+    /** Returns the mechanism with this code, or null. */
     static @Nullable ScramMechanism mechanism(byte code) {
         return code < 1 || code > MECHANISMS.size() ? null : MECHANISMS.get(code - 1);
     }
@@ -66,12 +66,12 @@ final class ScramChange {
         if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
             unacceptable(
                     iterations
-                            + " iterations; allowed are "
+                            + " iterations are outside the allowed range of "
                             + MIN_ITERATIONS
                             + " to "
                             + MAX_ITERATIONS);
         } else if (upsertion.salt().length > MAX_SALT_BYTES) {
-            unacceptable("a salt has at most " + MAX_SALT_BYTES + " bytes");
+            unacceptable("the salt exceeds the maximum of " + MAX_SALT_BYTES + " bytes");
         } else {
             try {
                 set.add(
@@ -96,7 +96,7 @@ final class ScramChange {
             fault =
                     new ApiError(
                             Errors.UNSUPPORTED_SASL_MECHANISM,
-                            "SCRAM mechanism " + code + " is not known");
+                            "SCRAM mechanism " + code + " is not supported");
         } else if (!named.add(mechanism)) {
             fault =
                     new ApiError(
@@ -107,15 +107,16 @@ final class ScramChange {
         return mechanism;
     }
 
-    /** Why it must not be applied, or {@link ApiError#NONE}. */
+    /** Returns the error if the change is invalid, otherwise {@link ApiError#NONE}. */
     ApiError fault() {
         return fault;
     }
 
     /**
-     * The credential after the change; null stands for no user.
+     * Returns the credential after the change. A null argument or result means that the user does
+     * not exist.
      *
-     * @throws RefusedException keys that are to be deleted are not there
+     * @throws RefusedException if keys to be deleted do not exist
      */
     @Nullable StoredCredential apply(@Nullable StoredCredential now) {
         StoredCredential before = now == null ? StoredCredential.NONE : now;
@@ -124,7 +125,7 @@ final class ScramChange {
             if (!keys.remove(before.keys(mechanism))) {
                 throw new RefusedException(
                         Reason.UNKNOWN_RESOURCE,
-                        "the user has no keys for " + mechanism.saslName());
+                        "the user has no credential for " + mechanism.saslName());
             }
         }
         for (ScramKeys newer : set) {

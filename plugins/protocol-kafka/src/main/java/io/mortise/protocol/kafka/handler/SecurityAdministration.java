@@ -15,35 +15,36 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Who may administer users and rules through Kafka. Kafka asks for ALTER on the cluster; two more
- * conditions keep that from reaching further than it does there. Reads all rules: on no event loop.
+ * Authorizes the administration of users and rules through the Kafka API. Kafka requires ALTER on
+ * the cluster; two additional checks prevent that permission from granting more than it does in
+ * Kafka. Reads all rules, so it must not run on an event loop.
  */
 record SecurityAdministration(AccessControl access) {
     private static final Set<ResourceType> GRANTED_BY_ACLS =
             Set.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTION);
 
-    /** {@link ApiError#NONE} if the client may do that on the cluster. */
+    /** Returns {@link ApiError#NONE} if the client may perform the operation on the cluster. */
     static ApiError onCluster(Identity client, Operation operation) {
         if (Access.cluster(client, operation)) {
             return ApiError.NONE;
         }
         client.refused(operation, ResourceType.CLUSTER, Access.CLUSTER);
-        return denied("this needs " + operation + " on the cluster");
+        return denied("the request needs " + operation + " on the cluster");
     }
 
     private static ApiError denied(String why) {
         return new ApiError(Errors.CLUSTER_AUTHORIZATION_FAILED, why);
     }
 
-    /** Of the client's tenant. */
+    /** Returns the rules of the client's tenant. */
     List<AccessRule> rules(Identity client) {
         return access.rules(client.principal().tenant());
     }
 
     /**
-     * {@link ApiError#NONE} if the client may list users and rules (DESCRIBE) or change them
-     * (ALTER). A rule for {@code *} on the cluster is not enough: {@code --resource all} makes one
-     * for clients that are no administrators, and did so before these APIs were served.
+     * Returns {@link ApiError#NONE} if the client may list (DESCRIBE) or change (ALTER) users and
+     * rules. A rule for {@code *} on the cluster is not enough, because {@code --resource all}
+     * creates such rules for ordinary clients, and did so before these APIs were supported.
      */
     ApiError onUsersAndRules(Identity client, Operation operation) {
         ApiError error = onCluster(client, operation);
@@ -51,12 +52,12 @@ record SecurityAdministration(AccessControl access) {
                 || (!client.principal().anonymous()
                         && client.may(operation, ResourceType.USER, "*"))
                 || allowedByName(client, operation)
-                || rules(client).isEmpty()) { // everything is allowed, or nothing would be
+                || rules(client).isEmpty()) { // without rules, this check could never pass
             return error;
         }
         client.refused(operation, ResourceType.USER, "*");
         return denied(
-                "this needs an ACL that allows "
+                "the request needs an ACL that allows "
                         + operation
                         + " on "
                         + Access.CLUSTER
@@ -77,10 +78,12 @@ record SecurityAdministration(AccessControl access) {
     }
 
     /**
-     * {@link ApiError#NONE} if the client may also set that user's password, and so become that
-     * user: it must not gain rights which no ACL can give, such as installing plugins.
+     * Returns {@link ApiError#NONE} if the client may set the user's password. That lets the client
+     * act as the user, so it must not gain permissions that no ACL can grant, such as installing
+     * plugins.
      *
-     * @param rules of all tenants: AMQP clients enter other tenants with the same password
+     * @param rules the rules of all tenants, because AMQP clients access other tenants with the
+     *     same password
      */
     static ApiError takeOver(Identity client, String user, List<AccessRule> rules) {
         if (user.equals(client.principal().name())
@@ -93,21 +96,21 @@ record SecurityAdministration(AccessControl access) {
                 return denied(
                         "user '"
                                 + user
-                                + "' has rights beyond Kafka's: this needs 'alter' on that user"
-                                + " (mortise acl add)");
+                                + "' has permissions that Kafka ACLs cannot grant; changing the"
+                                + " password needs 'alter' on that user (mortise acl add)");
             }
         }
         return ApiError.NONE;
     }
 
-    /** Whether the client could give itself what the rule allows, or has it. */
+    /** Returns true if the client already has the rule's permission or could grant it to itself. */
     private static boolean withinReach(Identity client, AccessRule rule) {
         if (!rule.tenant().equals(client.principal().tenant())) {
             return false;
         } else if (GRANTED_BY_ACLS.contains(rule.resourceType()) || isKafkasCluster(rule)) {
             return true;
         }
-        // A pattern that is no single name is covered only by a rule for every name.
+        // A non-literal pattern is covered only by a rule for all names.
         String name = rule.patternType() == AccessRule.PatternType.LITERAL ? rule.pattern() : "*";
         return client.may(rule.operation(), rule.resourceType(), name);
     }

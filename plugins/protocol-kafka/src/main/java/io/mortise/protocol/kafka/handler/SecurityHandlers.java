@@ -13,13 +13,13 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The APIs by which users, rules and quotas are administered. */
+/** Registers the handlers that administer users, ACLs and quotas. */
 public final class SecurityHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityHandlers.class);
 
     private SecurityHandlers() {}
 
-    /** Adds them to a table. */
+    /** Adds the handlers to the API table. */
     public static void add(ApiTable apis, ProtocolContext context, ClientQuotas quotas) {
         var security = new SecurityAdministration(context.accessControl());
         apis.add(Api.DESCRIBE_ACLS, aside(context, new DescribeAclsHandler(security)))
@@ -44,7 +44,10 @@ public final class SecurityHandlers {
         return new AuditedHandler<>(context.audit(), aside(context, handler));
     }
 
-    /** They go through all users, rules or quotas, which may be 100 000: not on the event loop. */
+    /**
+     * Runs a handler outside the event loop, because it may scan up to 100,000 users, rules or
+     * quotas.
+     */
     private static <Q extends ApiMessage> RequestHandler<Q> aside(
             ProtocolContext context, RequestHandler<Q> handler) {
         return request ->
@@ -54,7 +57,11 @@ public final class SecurityHandlers {
                                     try {
                                         handler.handle(request);
                                     } catch (RuntimeException e) {
-                                        LOG.error("kafka request failed: {}", request.header(), e);
+                                        LOG.error(
+                                                "Unexpected error while handling Kafka request {};"
+                                                        + " closing the connection",
+                                                request.header(),
+                                                e);
                                         KafkaConnection connection = request.connection();
                                         connection
                                                 .loop()

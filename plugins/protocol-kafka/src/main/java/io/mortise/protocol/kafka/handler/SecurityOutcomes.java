@@ -29,8 +29,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * What a request did to users, rules and quotas, for the audit log. Salts and salted passwords are
- * never among the details. Of the ACLs that one request is denied only the first is named.
+ * Builds the audit log entries for changes to users, rules and quotas. They never include salts or
+ * salted passwords. If an ACL request is denied, only its first ACL is recorded.
  */
 final class SecurityOutcomes {
     private SecurityOutcomes() {}

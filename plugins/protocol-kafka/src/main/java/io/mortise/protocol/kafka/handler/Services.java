@@ -20,19 +20,22 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What handlers stand on.
+ * The broker services and settings that request handlers use.
  *
- * @param scheduler for what may block
+ * @param scheduler runs tasks that may block
  */
 public record Services(Broker broker, Scheduler scheduler, Clock clock, Settings settings) {
-    /** Shown to clients, as the state of transactions is; the broker's other topics are not. */
+    /**
+     * The offsets topic. It and the transaction state topic are the only internal topics that
+     * clients can see.
+     */
     public static final String OFFSETS_TOPIC = GroupCoordinators.OFFSETS_TOPIC;
 
     /**
-     * Settings of the plugin.
+     * The settings of the plugin.
      *
-     * @param autoCreateTopics whether asking for a topic's metadata may create it
-     * @param all every setting, by its name in the descriptor
+     * @param autoCreateTopics whether a metadata request may create a topic
+     * @param all all settings, by their names in the descriptor
      */
     public record Settings(boolean autoCreateTopics, PluginConfig all) {}
 
@@ -40,22 +43,31 @@ public record Services(Broker broker, Scheduler scheduler, Clock clock, Settings
         return broker.topics();
     }
 
-    /** The topic if a Kafka client may know of it. */
+    /**
+     * Returns the topic if it belongs to the client's tenant and is visible to Kafka clients,
+     * otherwise null.
+     */
     @Nullable Topic find(KafkaConnection connection, String name) {
         return visible(topics().find(tenant(connection), name), tenant(connection));
     }
 
-    /** The topic if it is the client's tenant's and a Kafka client may know of it. */
+    /**
+     * Returns the topic if it belongs to the client's tenant and is visible to Kafka clients,
+     * otherwise null.
+     */
     @Nullable Topic find(KafkaConnection connection, TopicId id) {
         return visible(topics().find(id), tenant(connection));
     }
 
-    /** The topic if it is the client's tenant's and a Kafka client may know of it. */
+    /**
+     * Returns the topic if it belongs to the client's tenant and is visible to Kafka clients,
+     * otherwise null.
+     */
     @Nullable Topic find(KafkaConnection connection, Uuid id) {
         return find(connection, TopicIds.mortise(id));
     }
 
-    /** By id where the request carries ids, otherwise by name. */
+    /** Finds a topic by name, or by id if the name is empty. */
     @Nullable Topic find(KafkaConnection connection, Uuid id, String name) {
         return name.isEmpty() ? find(connection, id) : find(connection, name);
     }

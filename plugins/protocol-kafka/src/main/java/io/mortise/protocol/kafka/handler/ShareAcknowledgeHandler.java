@@ -21,7 +21,7 @@ import org.apache.kafka.common.requests.ApiError;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Settles what a member had; answered once that is durable. */
+/** Handles ShareAcknowledge, and responds when the acknowledgements are durable. */
 final class ShareAcknowledgeHandler extends ShareSessionHandler<ShareAcknowledgeRequestData> {
     ShareAcknowledgeHandler(
             Services services, GroupCoordinators coordinators, ShareSessions sessions) {
@@ -38,7 +38,7 @@ final class ShareAcknowledgeHandler extends ShareSessionHandler<ShareAcknowledge
                         asked.isRenewAck());
         for (var topic : asked.topics()) {
             for (var partition : topic.partitions()) {
-                // A partition is answered although it has none.
+                // The response includes a partition even if it has no acknowledgements.
                 var all = call.of(topic.topicId(), partition.partitionIndex());
                 for (var it : partition.acknowledgementBatches()) {
                     all.add(

@@ -19,9 +19,14 @@ import org.apache.kafka.common.requests.ApiError;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Settles what a member had, and acquires records for it. */
+/**
+ * Handles ShareFetch, which applies a member's acknowledgements and acquires new records for it.
+ */
 final class ShareFetchHandler extends ShareSessionHandler<ShareFetchRequestData> {
-    /** The last acquire mode, record_limit. The limit is kept in batch_optimized, too. */
+    /**
+     * The highest acquire mode, record_limit. The record limit is also enforced in batch_optimized
+     * mode.
+     */
     private static final byte RECORD_LIMIT = 1;
 
     ShareFetchHandler(Services services, GroupCoordinators coordinators, ShareSessions sessions) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import java.util.List;
 import java.util.Objects;
 
-/** Membership of share groups. */
+/** Handles ShareGroupHeartbeat, which maintains membership in share groups. */
 final class ShareGroupHeartbeatHandler extends GroupHandler<ShareGroupHeartbeatRequestData> {
     ShareGroupHeartbeatHandler(GroupCoordinators coordinators) {
         super(coordinators);

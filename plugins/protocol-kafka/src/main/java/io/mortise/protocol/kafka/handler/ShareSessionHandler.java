@@ -27,7 +27,10 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** What ShareFetch and ShareAcknowledge have in common: rights, and the member's session. */
+/**
+ * The base class for ShareFetch and ShareAcknowledge, which handles authorization and the member's
+ * session.
+ */
 abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q> {
     private static final int MAX_MEMBER_CHARACTERS = 36;
     private static final long PAUSE_MILLIS = 500;
@@ -42,9 +45,9 @@ abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q>
     }
 
     /**
-     * What both requests say.
+     * The fields that both requests have.
      *
-     * @param renewing whether it may renew locks
+     * @param renewing whether the request may renew locks
      */
     record Call(
             @Nullable String group,
@@ -52,12 +55,15 @@ abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q>
             int epoch,
             boolean renewing,
             Map<PartitionId, List<Acknowledgement>> acknowledgements) {
-        /** Without acknowledgements so far. */
+        /** Creates a call with no acknowledgements yet. */
         Call(@Nullable String group, @Nullable String member, int epoch, boolean renewing) {
             this(group, member, epoch, renewing, new LinkedHashMap<>());
         }
 
-        /** Those of a partition so far; a request may name it more than once. */
+        /**
+         * Returns the mutable list of a partition's acknowledgements. A request may contain a
+         * partition more than once.
+         */
         List<Acknowledgement> of(Uuid topicId, int partition) {
             return acknowledgements.computeIfAbsent(
                     new PartitionId(topicId, partition), _ -> new ArrayList<>());
@@ -66,10 +72,10 @@ abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q>
 
     abstract Call call(Q asked);
 
-    /** What is wrong with the request itself; {@link Errors#NONE} if nothing is. */
+    /** Validates the request and returns its error, or {@link Errors#NONE}. */
     abstract Errors fault(Q asked, Call call);
 
-    /** Answers a request whose acknowledgements are under way. */
+    /** Responds to a request whose acknowledgements have been submitted. */
     abstract void serve(
             Request<Q> request,
             ShareSession session,
@@ -106,14 +112,16 @@ abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q>
         }
     }
 
-    /** Null if there is none for this request, which is answered then. */
+    /**
+     * Returns the request's session. If there is none, sends an error response and returns null.
+     */
     private @Nullable ShareSession session(
             Request<Q> request, String group, String member, int epoch) {
         KafkaConnection connection = request.connection();
         if (epoch == ShareSessions.FIRST_EPOCH) {
             ShareSession begun = sessions.begin(connection, group, member);
             if (begun == null) {
-                // Clients ask again at once.
+                // Delay the response, because clients retry immediately.
                 ApiMessage refusal = failed(request, Errors.SHARE_SESSION_LIMIT_REACHED);
                 connection
                         .loop()

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Membership of streams groups. The internal topics that a topology lacks are created before the
- * answer, as if its member had asked for them.
+ * Handles StreamsGroupHeartbeat, which maintains membership in streams groups. Missing internal
+ * topics of the topology are created on the member's behalf before the response is sent.
  */
 final class StreamsGroupHeartbeatHandler extends GroupHandler<StreamsGroupHeartbeatRequestData> {
     private static final byte MISSING_INTERNAL_TOPICS =
@@ -107,7 +107,10 @@ final class StreamsGroupHeartbeatHandler extends GroupHandler<StreamsGroupHeartb
                                                 _ -> withFailures(heartbeat.response(), answer)));
     }
 
-    /** The member logs the status, and asks again with its next heartbeat. */
+    /**
+     * Adds topic creation failures to the status. The member logs it, and its next heartbeat
+     * retries the creation.
+     */
     private static StreamsGroupHeartbeatResponseData withFailures(
             StreamsGroupHeartbeatResponseData response, CreateTopicsResponseData created) {
         String failures =

@@ -12,9 +12,11 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Hands out what the leader of a classic group assigned. */
+/**
+ * Handles SyncGroup, which distributes the assignments that the leader of a classic group computed.
+ */
 public final class SyncGroupHandler extends GroupHandler<SyncGroupRequestData> {
-    /** From here on protocol type and name are mandatory (KIP-559). */
+    /** The first version in which the protocol type and name are mandatory (KIP-559). */
     private static final short WITH_PROTOCOL = 5;
 
     public SyncGroupHandler(GroupCoordinators coordinators) {

@@ -17,9 +17,15 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** What the requests of transactional producers share: the right to their id, and a coordinator. */
+/**
+ * Shared logic for transactional requests: authorizes the transactional id and calls the tenant's
+ * coordinator.
+ */
 record TransactionCalls(TransactionCoordinators coordinators) {
-    /** Asks the coordinator of the client's tenant, if the client may use the id. Never fails. */
+    /**
+     * Calls the tenant's coordinator if the client may use the transactional id. The future never
+     * fails.
+     */
     CompletableFuture<Outcome> call(
             Request<?> request,
             String id,
@@ -30,7 +36,7 @@ record TransactionCalls(TransactionCoordinators coordinators) {
                         Outcome.failed(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
     }
 
-    /** As {@link #call}, for who has checked rights itself. */
+    /** Like {@link #call}, for callers that have already checked authorization. */
     CompletableFuture<Outcome> callAllowed(
             Request<?> request, Function<Transactions, CompletableFuture<Outcome>> call) {
         return coordinator(request)
@@ -39,8 +45,8 @@ record TransactionCalls(TransactionCoordinators coordinators) {
     }
 
     /**
-     * As {@link Transactions#admit}, if the client may use the id; complete at once if the
-     * partitions are known to be enlisted. Never fails.
+     * Calls {@link Transactions#admit} if the client may use the transactional id. The future never
+     * fails, and is already complete if the partitions are known to belong to the transaction.
      */
     CompletableFuture<Admission> admit(
             Request<?> request,
@@ -56,18 +62,18 @@ record TransactionCalls(TransactionCoordinators coordinators) {
                 .exceptionally(thrown -> new Admission(Transactions.errorOf(thrown), null));
     }
 
-    /** Starts it if need be. */
+    /** Returns the coordinator of the client's tenant, starting it if necessary. */
     CompletableFuture<Transactions> coordinator(Request<?> request) {
         return coordinators.of(Services.tenant(request.connection()));
     }
 
-    /** Whether the client's tenant has ever had a transactional producer. */
+    /** Returns true if the tenant has ever had a transactional producer. */
     boolean used(Request<?> request) {
         return coordinators.exists(Services.tenant(request.connection()));
     }
 
     /**
-     * The error as a request's version knows it.
+     * Maps an error to one that the request's version supports.
      *
      * @param fencedFrom first version with PRODUCER_FENCED (KIP-588)
      */
@@ -78,10 +84,10 @@ record TransactionCalls(TransactionCoordinators coordinators) {
     }
 
     /**
-     * Why a producer may not write, as Produce and TxnOffsetCommit say it.
+     * Maps a coordinator error to the error for Produce or TxnOffsetCommit.
      *
-     * @param abortableFrom first version with TRANSACTION_ABORTABLE (KIP-890)
-     * @param later what makes the client send that request again
+     * @param abortableFrom the first version with TRANSACTION_ABORTABLE (KIP-890)
+     * @param later the error that makes the client retry this request
      */
     static Errors ofWrite(Errors error, Request<?> request, int abortableFrom, Errors later) {
         return switch (error) {

@@ -30,9 +30,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The transaction of one produce request. Its batches are appended inside the transaction's {@link
- * WriteGate}. That is entered at once, unless a partition is new to the transaction: then the
- * connection halts until the coordinator has answered, so that nothing overtakes. Event loop.
+ * The transactional state of one produce request, whose batches are appended inside the
+ * transaction's {@link WriteGate}. If a partition is new to the transaction, the connection is
+ * paused until the coordinator responds, so that later requests cannot overtake this one. Confined
+ * to the event loop.
  */
 final class TransactionalProduce {
     private static final int WITH_ABORTABLE = 11;
@@ -41,7 +42,8 @@ final class TransactionalProduce {
     private static final ProducedBatch.Fault WITHOUT_ID =
             new ProducedBatch.Fault(
                     Errors.INVALID_TXN_STATE,
-                    "a batch of a transaction needs a transactional id in its request");
+                    "a transactional batch requires a transactional id in the produce "
+                            + "request");
 
     private static final ProducedBatch.Fault EARLIER_BATCHES_MISSING =
             new ProducedBatch.Fault(
@@ -54,7 +56,7 @@ final class TransactionalProduce {
     private final Request<ProduceRequestData> request;
     private final List<TopicPartition> partitions = new ArrayList<>();
 
-    /** Of the first batch of a transaction; null if there is none that could be appended. */
+    /** The producer of the first transactional batch, or null if no such batch can be appended. */
     private @Nullable TransactionalProducer producer;
 
     private Errors error = Errors.NONE;
@@ -67,7 +69,7 @@ final class TransactionalProduce {
         this.request = request;
     }
 
-    /** Serves a request that names a transactional id. */
+    /** Handles a produce request that has a transactional id. */
     static void start(
             Services services, TransactionCalls calls, Request<ProduceRequestData> request) {
         var transaction = new TransactionalProduce(services, calls, request);
@@ -75,7 +77,10 @@ final class TransactionalProduce {
         transaction.enter();
     }
 
-    /** Notes what would be appended; the rest is refused when its turn comes. */
+    /**
+     * Collects the partitions whose transactional batches can be appended. Other batches are
+     * checked later, in order.
+     */
     private void note(ProduceRequestData.TopicProduceData asked) {
         Topic topic = services.find(request.connection(), asked.topicId(), asked.name());
         if (topic == null
@@ -131,7 +136,7 @@ final class TransactionalProduce {
         try {
             append(admission);
         } catch (RuntimeException e) {
-            connection.fail("internal error"); // which leaves the gate
+            connection.fail("internal error"); // closing also leaves the gate
             throw e;
         }
         connection.resume();
@@ -149,9 +154,10 @@ final class TransactionalProduce {
     }
 
     /**
-     * Why a batch that is sound may not be appended, as far as transactions go; null if it may.
+     * Checks a well-formed batch against its transaction. Returns the error, or null if the batch
+     * may be appended.
      *
-     * @param of the request's transaction; null if it names none
+     * @param of the request's transaction, or null if it has no transactional id
      */
     static ProducedBatch.@Nullable Fault judge(
             @Nullable TransactionalProduce of, Topic topic, int index, ByteBuffer batch) {
@@ -174,7 +180,8 @@ final class TransactionalProduce {
                 || producer == null
                 || !gate.admits(new TopicPartition(topic.name(), index))) {
             return new ProducedBatch.Fault(
-                    Errors.UNKNOWN_TOPIC_OR_PARTITION, "the partition is newer than this request");
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                    "the partition was created after this request arrived");
         }
         boolean same =
                 BatchHeader.producerId(batch, batch.position()) == producer.id()
@@ -182,7 +189,8 @@ final class TransactionalProduce {
         if (!same) {
             return new ProducedBatch.Fault(
                     Errors.INVALID_PRODUCER_ID_MAPPING,
-                    "the batches of one request are of one producer id and epoch");
+                    "all transactional batches of a request must have the same producer id "
+                            + "and epoch");
         }
         // In version 2, each transaction starts at sequence 0 (KIP-890).
         boolean gap =
@@ -209,7 +217,7 @@ final class TransactionalProduce {
         }
     }
 
-    /** Nothing more will be appended: markers may follow. */
+    /** Leaves the gate after the last append, so that markers can be written. */
     void leave() {
         WriteGate entered = gate;
         gate = null;

@@ -23,7 +23,10 @@ import org.apache.kafka.common.requests.TxnOffsetCommitResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Commits offsets with a transaction; the group coordinator fences old members (KIP-447). */
+/**
+ * Handles TxnOffsetCommit, which commits offsets in a transaction. The group coordinator fences
+ * stale members (KIP-447).
+ */
 final class TxnOffsetCommitHandler extends GroupHandler<TxnOffsetCommitRequestData> {
     private static final int WITH_ABORTABLE = 4;
     private static final int ENLISTS = 5;
@@ -60,7 +63,10 @@ final class TxnOffsetCommitHandler extends GroupHandler<TxnOffsetCommitRequestDa
         }
     }
 
-    /** The partitions that exist and may be read; the others go into the answer. */
+    /**
+     * Returns the partitions that exist and that the client may read, and adds errors for the
+     * others to the response.
+     */
     private TxnOffsetCommitRequestTopic known(
             Request<?> request,
             TxnOffsetCommitRequestTopic asked,

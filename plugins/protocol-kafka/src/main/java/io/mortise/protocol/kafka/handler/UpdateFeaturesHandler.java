@@ -14,8 +14,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asking for the levels that the {@link Features} have succeeds; a request for any other is refused
- * as a whole.
+ * Handles UpdateFeatures. A request for the current levels of the {@link Features} succeeds; any
+ * other level fails the whole request.
  */
 public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeaturesRequestData> {
     @Override
@@ -43,11 +43,11 @@ public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeature
         for (FeatureUpdateKey update : asked.featureUpdates()) {
             short level = Features.level(update.feature());
             if (update.maxVersionLevel() != level) {
-                return "Mortise's features are fixed by its release: "
+                return "feature levels are fixed by the Mortise release: "
                         + update.feature()
                         + " has level "
                         + level
-                        + " and cannot have "
+                        + " and cannot be set to "
                         + update.maxVersionLevel();
             }
         }

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Aborts a transaction for an administrator (KIP-664). Kafka's coordinators send their markers this
- * way, too; ours does not, so nobody commits by it.
+ * Handles WriteTxnMarkers, with which an administrator aborts a transaction (KIP-664). Unlike
+ * Kafka's coordinator, Mortise's does not use this request, so commit markers are refused.
  */
 record WriteTxnMarkersHandler(Services services, TransactionCalls calls)
         implements RequestHandler<WriteTxnMarkersRequestData> {
@@ -73,7 +73,8 @@ record WriteTxnMarkersHandler(Services services, TransactionCalls calls)
     }
 
     /**
-     * What is named has to be open: a slip must not fence a producer or end its next transaction.
+     * Checks that the marker aborts an open transaction, so that a mistake cannot fence a producer
+     * or end its next transaction.
      */
     private static Errors judge(WritableTxnMarker marker, Partition partition) {
         if (marker.transactionResult()) {
@@ -99,7 +100,7 @@ record WriteTxnMarkersHandler(Services services, TransactionCalls calls)
         return CompletableFuture.completedFuture(error);
     }
 
-    /** What an answer says was done, for the audit log. */
+    /** Returns the outcomes in a response, for the audit log. */
     static List<AdminOutcome> outcomes(WriteTxnMarkersResponseData answer) {
         List<AdminOutcome> outcomes = new ArrayList<>();
         for (var marker : answer.markers()) {

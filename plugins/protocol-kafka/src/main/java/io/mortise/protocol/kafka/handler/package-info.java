@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** One class per request. */
+/** The handlers of Kafka requests, one class per API, and their supporting classes. */
 @NullMarked
 package io.mortise.protocol.kafka.handler;
 

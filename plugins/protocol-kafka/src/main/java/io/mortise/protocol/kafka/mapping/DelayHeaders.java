@@ -16,17 +16,20 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 
 /**
- * The headers by which a record says when it is to become visible. One object notes, while a batch
- * is judged, whether any of its records has one; not thread-safe.
+ * Parses the record headers that delay a record's delivery. An instance tracks, while one batch is
+ * validated, whether any record has such a header. Not thread-safe.
  */
 public final class DelayHeaders {
-    /** Milliseconds from the record's arrival, as text. */
+    /** The header for a delay in milliseconds after the record's arrival, as text. */
     static final String DELAY = "mortise-delay-ms";
 
-    /** Milliseconds since 1970 or a time of ISO 8601 with an offset, as text. */
+    /**
+     * The header for a delivery time as text: milliseconds since 1970, or an ISO 8601 time with an
+     * offset.
+     */
     static final String DUE = "mortise-deliver-at";
 
-    /** Of a record that is not delayed. */
+    /** The due time of a record that is not delayed. */
     static final long AT_ONCE = -1;
 
     private static final ByteBuffer DELAY_BYTES = ByteBuffer.wrap(DELAY.getBytes(US_ASCII));
@@ -36,17 +39,22 @@ public final class DelayHeaders {
     private boolean seen;
     private long headers;
 
-    /** Whether a header's name of that many bytes is worth a {@link #look}. */
+    /**
+     * Returns true if a header name of this length in bytes could be a delay header and must be
+     * passed to {@link #look}.
+     */
     static boolean candidate(int length) {
         return length == DELAY.length() || length == DUE.length();
     }
 
-    /** Looks at a header's name, between position and limit. */
+    /**
+     * Records whether the header name between the buffer's position and limit is a delay header.
+     */
     void look(ByteBuffer name) {
         seen |= name.equals(DELAY_BYTES) || name.equals(DUE_BYTES);
     }
 
-    /** Counts a record's headers of any name. */
+    /** Adds the number of headers in one record, regardless of their names, to the total. */
     void count(int ofRecord) {
         headers += ofRecord;
     }
@@ -64,11 +72,11 @@ public final class DelayHeaders {
     }
 
     /**
-     * When a record with these headers is due; the last one counts. Whether the answer is {@link
-     * #AT_ONCE} does not depend on the time, so a batch that is sent again is split as before.
+     * Returns the due time of a record; the last delay header wins. Whether the result is {@link
+     * #AT_ONCE} does not depend on the current time, so a retried batch is split in the same way.
      *
-     * @param topicDelayMillis for a record that says nothing
-     * @throws RefusedException naming the fault
+     * @param topicDelayMillis the delay for a record without a delay header
+     * @throws RefusedException if a delay header is invalid
      */
     static long dueMillis(Header[] headers, long topicDelayMillis, long nowMillis) {
         long due = topicDelayMillis == 0 ? AT_ONCE : nowMillis + topicDelayMillis;
@@ -100,17 +108,19 @@ public final class DelayHeaders {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     isDelay
-                            ? "header " + DELAY + " takes milliseconds as text, such as 5000"
+                            ? "header "
+                                    + DELAY
+                                    + " must be a number of milliseconds as text, such as 5000"
                             : "header "
                                     + DUE
-                                    + " takes milliseconds since 1970 as text, or a time such as"
-                                    + " 2027-01-31T09:00:00Z");
+                                    + " must be a number of milliseconds since 1970 as text, or a"
+                                    + " time such as 2027-01-31T09:00:00Z");
         }
         long delay = isDelay ? number : Math.max(0, number - nowMillis);
         if (delay > HeldMessages.MOST_DELAY_MILLIS) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "header " + header.key() + " names a time more than 366 days ahead");
+                    "header " + header.key() + " specifies a time more than 366 days ahead");
         }
         return isDelay && delay == 0 ? AT_ONCE : nowMillis + delay;
     }

@@ -28,17 +28,23 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A produced batch, split into its delayed records and the rest. The rest is appended with the
- * producer's sequence numbers and all the offsets, as compaction would have left it, so the
- * partition goes on knowing duplicates. Used by one thread at a time.
+ * A produced batch, split into its delayed records and the rest. The rest keeps the producer's
+ * sequence numbers and the full offset range, like a compacted batch, so the partition still
+ * detects duplicates. Not thread-safe.
  */
 public final class DelayedBatch {
     private static final String OWNER = "kafka";
 
-    /** Each becomes objects on the heap, and may have taken next to no bytes on the wire. */
+    /**
+     * The maximum total of records and headers in a batch. Each becomes heap objects, although it
+     * may take very few bytes on the wire.
+     */
     private static final int MAX_RECORDS_AND_HEADERS = 500_000;
 
-    /** Kafka's Java producer does not split records of fewer bytes off a large one. */
+    /**
+     * Kafka's Java producer does not split a large record from other records that total less than
+     * this size.
+     */
     private static final int MIN_SPLIT_BYTES = 128;
 
     private final Topic topic;
@@ -75,10 +81,11 @@ public final class DelayedBatch {
     }
 
     /**
-     * Splits a batch that was judged by {@code rules}; moves nothing.
+     * Splits a batch that was validated with {@code rules}, without changing the buffer's position.
      *
-     * @return null if none of its records is delayed
-     * @throws RefusedException a header cannot be read, or there are too many
+     * @return null if no record is delayed
+     * @throws RefusedException if a delay header is invalid, or there are too many records and
+     *     headers
      */
     public static @Nullable DelayedBatch split(
             ByteBuffer bytes, RecordRules rules, Topic topic, int partition, long nowMillis) {
@@ -91,9 +98,9 @@ public final class DelayedBatch {
                 > MAX_RECORDS_AND_HEADERS) {
             throw new RefusedException(
                     Reason.TOO_LARGE,
-                    "a batch with delays has at most "
+                    "a batch with delayed records may have at most "
                             + MAX_RECORDS_AND_HEADERS
-                            + " records and headers together");
+                            + " records and headers in total");
         }
         List<Record> prompt = new ArrayList<>();
         List<HeldMessage> delayed = new ArrayList<>();
@@ -123,7 +130,10 @@ public final class DelayedBatch {
         return inseparable;
     }
 
-    /** Without its delay: whoever copies the record elsewhere would have it wait again. */
+    /**
+     * Converts a record to a held message. Delay headers are removed so that a copy to another
+     * topic is not delayed again.
+     */
     private static HeldMessage message(Record record, long dueMillis) {
         List<Property> headers =
                 Arrays.stream(record.headers())
@@ -182,12 +192,12 @@ public final class DelayedBatch {
         return builder.build().buffer();
     }
 
-    /** What is appended at once; perhaps a batch without records. */
+    /** Returns the batch to append immediately, which may have no records. */
     public ByteBuffer rest() {
         return rest;
     }
 
-    /** Whether the delayed records have to wait for a commit, too. */
+    /** Returns true if the delayed records must also wait for a transaction commit. */
     public boolean transactional() {
         return transactional;
     }
@@ -202,32 +212,35 @@ public final class DelayedBatch {
         return held.hold(OWNER, topic, partition, delayed, once);
     }
 
-    /** Where it was sent. */
+    /** Returns the topic to which the batch was sent. */
     public Topic topic() {
         return topic;
     }
 
-    /** The index in {@link #topic}. */
+    /** Returns the index of the partition in {@link #topic}. */
     public int partition() {
         return partition;
     }
 
-    /** As in the batch's header. */
+    /** Returns the producer id from the batch header. */
     public long producerId() {
         return producerId;
     }
 
-    /** As in the batch's header. */
+    /** Returns the producer epoch from the batch header. */
     public short producerEpoch() {
         return producerEpoch;
     }
 
-    /** In their order, each with its due time. */
+    /** Returns the delayed records in batch order, each with its due time. */
     public List<HeldMessage> delayed() {
         return delayed;
     }
 
-    /** The same for a batch that is sent again; null unless its producer is idempotent. */
+    /**
+     * Returns the deduplication key, which is equal for a retried batch, or null if the producer is
+     * not idempotent.
+     */
     public HeldMessages.@Nullable Once once() {
         return once;
     }

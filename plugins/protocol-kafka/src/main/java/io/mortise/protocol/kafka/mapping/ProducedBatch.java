@@ -20,24 +20,24 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Judges what a client wants to append: one whole record batch v2, by the rules of Kafka's {@code
- * LogValidator}. Nothing that would poison a later reader gets by: sizes, checksum, counts, and the
- * structure of every record, also inside compression. One per event loop or call: not thread-safe.
+ * Validates produced data, which must be one complete v2 record batch, by the rules of Kafka's
+ * {@code LogValidator}. To protect later readers, it checks sizes, the checksum, counts and the
+ * structure of every record, including compressed ones. Keeps no state between calls.
  */
 public final class ProducedBatch {
-    /** Decompressed bytes that one batch may have. */
+    /** The maximum decompressed size of a batch, in bytes. */
     private static final long MAX_DECOMPRESSED_BYTES = 64L << 20;
 
     private static final int ZSTD_MIN_PRODUCE_VERSION = 7;
     private static final byte MAGIC = 2;
 
-    /** What is wrong. */
+    /** A validation failure, with the error and message for the client. */
     public record Fault(Errors error, String message) {}
 
     private ProducedBatch() {}
 
     /**
-     * Judges the bytes between position and limit; moves nothing.
+     * Validates the bytes between the buffer's position and limit, without changing either.
      *
      * @return null if the batch may be appended
      */
@@ -53,43 +53,48 @@ public final class ProducedBatch {
 
     private static @Nullable Fault judgeFrame(@Nullable ByteBuffer records) {
         if (records == null || !records.hasRemaining()) {
-            return invalid("a produce request carries exactly one record batch per partition");
+            return invalid("a produce request must contain exactly one record batch per partition");
         }
         int at = records.position();
         if (records.remaining() < BatchHeader.SIZE) {
             return new Fault(
                     Errors.CORRUPT_MESSAGE,
-                    "a record batch has at least 61 bytes, not " + records.remaining());
+                    "a record batch must have at least 61 bytes, not " + records.remaining());
         }
         byte magic = BatchHeader.magic(records, at);
         if (magic != MAGIC) {
-            return invalid("a produce request carries record batches of magic 2, not " + magic);
+            return invalid(
+                    "a produce request must contain record batches of magic 2, not " + magic);
         }
         long size = (long) records.getInt(at + BatchHeader.LENGTH) + BatchHeader.OVERHEAD;
         if (size < BatchHeader.SIZE || size > records.remaining()) {
             return new Fault(
                     Errors.CORRUPT_MESSAGE,
-                    "batch of " + size + " bytes in " + records.remaining() + " bytes of records");
+                    "the record batch declares an invalid size of "
+                            + size
+                            + " bytes; the request has "
+                            + records.remaining()
+                            + " bytes of records");
         }
         return size == records.remaining()
                 ? null
-                : invalid("a produce request carries exactly one record batch per partition");
+                : invalid("a produce request must contain exactly one record batch per partition");
     }
 
     private static @Nullable Fault judgeHeader(ByteBuffer batch, int at, short produceVersion) {
         if (!crcMatches(batch, at)) {
-            return new Fault(Errors.CORRUPT_MESSAGE, "the record batch fails its CRC-32C");
+            return new Fault(Errors.CORRUPT_MESSAGE, "the record batch fails its CRC-32C check");
         }
         int attributes = BatchHeader.attributes(batch, at);
         if ((attributes & BatchHeader.BROKER_BUILT) != 0) {
-            return invalid("attribute bit 14 is the broker's own");
+            return invalid("attribute bit 14 is reserved for the broker");
         }
         if ((attributes & BatchHeader.CONTROL) != 0) {
             return invalid("a client may not append control batches");
         }
         if ((attributes & BatchHeader.TRANSACTIONAL) != 0
                 && BatchHeader.producerId(batch, at) < 0) {
-            return invalid("a batch of a transaction needs a producer id");
+            return invalid("a transactional batch requires a producer id");
         }
         return judgeNumbers(batch, at, attributes & BatchHeader.COMPRESSION_MASK, produceVersion);
     }
@@ -101,12 +106,20 @@ public final class ProducedBatch {
                         && produceVersion < ZSTD_MIN_PRODUCE_VERSION)) {
             return new Fault(
                     Errors.UNSUPPORTED_COMPRESSION_TYPE,
-                    "codec " + codec + " in a produce request of version " + produceVersion);
+                    "compression codec "
+                            + codec
+                            + " is not supported in a produce request of version "
+                            + produceVersion);
         }
         int count = BatchHeader.recordCount(batch, at);
         int lastDelta = batch.getInt(at + BatchHeader.LAST_OFFSET_DELTA);
         if (count <= 0 || lastDelta != count - 1) {
-            return invalid("last offset delta " + lastDelta + " for " + count + " records");
+            return invalid(
+                    "last offset delta "
+                            + lastDelta
+                            + " does not match a batch of "
+                            + count
+                            + " records");
         }
         boolean idempotent = BatchHeader.producerId(batch, at) >= 0;
         if (idempotent
@@ -136,16 +149,17 @@ public final class ProducedBatch {
                     codec == CompressionType.NONE.id
                             ? RecordStructure.fault(records, count, base, rules)
                             : compressedFault(records, codec, count, base, rules);
-            // Retention goes by the header's greatest, whatever the records say.
+            // Retention uses the header's maximum timestamp, so validate it as well as the records.
             long greatest = BatchHeader.maxTimestamp(batch, at);
             return fault == null && greatest > rules.latestMillis()
                     ? rules.timestampFault(count - 1, greatest)
                     : fault;
         } catch (BufferUnderflowException | EOFException e) {
-            return invalid("the records end in the middle of record");
+            return invalid("the batch ends in the middle of a record");
         } catch (IOException | KafkaException | IllegalArgumentException e) {
             return new Fault(
-                    Errors.CORRUPT_MESSAGE, "the records do not decompress: " + e.getMessage());
+                    Errors.CORRUPT_MESSAGE,
+                    "the records cannot be decompressed: " + e.getMessage());
         }
     }
 
@@ -153,7 +167,7 @@ public final class ProducedBatch {
             ByteBuffer records, int codec, int count, long baseTimestamp, RecordRules rules)
             throws IOException {
         if (codec == CompressionType.SNAPPY.id && !SnappyChunks.plausible(records)) {
-            throw new IOException("a snappy chunk is larger than its bytes allow");
+            throw new IOException("a snappy chunk declares an impossible size");
         }
         try (InputStream in =
                 Compression.of(CompressionType.forId(codec))

@@ -9,23 +9,23 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a topic asks of each record.
+ * A topic's validation rules for each record.
  *
- * @param keyed whether it must have a key, as in compacted topics
- * @param earliestMillis least timestamp
- * @param latestMillis greatest timestamp
- * @param delays notes the headers of delays that are found on the way
+ * @param keyed whether a record must have a key, as in compacted topics
+ * @param earliestMillis the minimum timestamp
+ * @param latestMillis the maximum timestamp
+ * @param delays tracks the delay headers found during validation
  */
 public record RecordRules(
         boolean keyed, long earliestMillis, long latestMillis, DelayHeaders delays) {
     private static final long NO_TIMESTAMP = -1;
 
-    /** For one batch. */
+    /** Creates rules for validating one batch. */
     RecordRules(boolean keyed, long earliestMillis, long latestMillis) {
         this(keyed, earliestMillis, latestMillis, new DelayHeaders());
     }
 
-    /** The rules of a topic, at that time. */
+    /** Returns the rules of a topic at the given time. */
     public static RecordRules of(Topic topic, long nowMillis) {
         boolean keyed = topic.config("cleanup.policy").contains("compact");
         if (topic.config("message.timestamp.type").equals("LogAppendTime")) {
@@ -37,7 +37,7 @@ public record RecordRules(
         return new RecordRules(keyed, nowMillis - before, latest);
     }
 
-    /** Null if a record may have the timestamp. */
+    /** Returns the error for a timestamp that is out of range, or null if it is valid. */
     ProducedBatch.@Nullable Fault timestampFault(int index, long timestampMillis) {
         if (timestampMillis == NO_TIMESTAMP
                 || (timestampMillis >= earliestMillis && timestampMillis <= latestMillis)) {
@@ -53,7 +53,7 @@ public record RecordRules(
                         + earliestMillis
                         + " and "
                         + latestMillis
-                        + ", as message.timestamp.before.max.ms and message.timestamp.after.max.ms"
-                        + " of the topic ask");
+                        + ", the range that the topic's message.timestamp.before.max.ms and "
+                        + "message.timestamp.after.max.ms allow");
     }
 }

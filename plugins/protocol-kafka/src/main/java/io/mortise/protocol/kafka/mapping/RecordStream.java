@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Walks decompressed records, within a bound on their bytes. */
+/** Validates the records of a decompressed stream, up to a maximum number of bytes. */
 final class RecordStream {
     private final InputStream in;
     private final long maxBytes;
@@ -24,10 +24,10 @@ final class RecordStream {
     }
 
     /**
-     * What is wrong, or null.
+     * Returns the first validation failure, or null if the records are valid.
      *
-     * @param baseTimestamp of the batch
-     * @throws EOFException the records end too early
+     * @param baseTimestamp the base timestamp of the batch
+     * @throws EOFException if the records are truncated
      */
     @Nullable Fault fault(int count, long baseTimestamp, RecordRules rules) throws IOException {
         for (int i = 0; i < count; i++) {
@@ -39,19 +39,21 @@ final class RecordStream {
                                 + i
                                 + " of "
                                 + size
-                                + " bytes exceeds "
+                                + " bytes has an invalid size or exceeds the maximum of "
                                 + maxBytes
-                                + " in a batch");
+                                + " decompressed bytes per batch");
             }
             Fault fault = recordFault(i, start + size, baseTimestamp, rules);
             if (fault != null) {
                 return fault;
             }
             if (read != start + size) {
-                return ProducedBatch.invalid("record " + i + " is not as long as it says");
+                return ProducedBatch.invalid("record " + i + " does not have its declared length");
             }
         }
-        return in.read() >= 0 ? ProducedBatch.invalid("bytes after the last record") : null;
+        return in.read() >= 0
+                ? ProducedBatch.invalid("the batch has extra bytes after the last record")
+                : null;
     }
 
     private @Nullable Fault recordFault(int index, long end, long baseTimestamp, RecordRules rules)
@@ -63,7 +65,7 @@ final class RecordStream {
         }
         int delta = varint();
         if (delta != index) {
-            return ProducedBatch.invalid("offset delta " + delta + " in record " + index);
+            return ProducedBatch.invalid("invalid offset delta " + delta + " in record " + index);
         }
         int key = varint();
         if (rules.keyed() && key < 0) {
@@ -73,7 +75,8 @@ final class RecordStream {
         skip(varint(), true, end);
         int headers = varint();
         if (headers < 0) {
-            return ProducedBatch.invalid("record " + index + " with " + headers + " headers");
+            return ProducedBatch.invalid(
+                    "record " + index + " declares an invalid count of " + headers + " headers");
         }
         rules.delays().count(headers);
         for (int i = 0; i < headers; i++) {

@@ -10,22 +10,29 @@ import org.jspecify.annotations.Nullable;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
-/** Walks uncompressed records without making an object. */
+/** Validates the structure of uncompressed records without creating record objects. */
 final class RecordStructure {
     private RecordStructure() {}
 
     /**
-     * What is wrong with the records between position and limit, or null.
+     * Returns the first validation failure in the records between the buffer's position and limit,
+     * or null.
      *
-     * @param baseTimestamp of the batch
-     * @throws BufferUnderflowException they end too early
+     * @param baseTimestamp the base timestamp of the batch
+     * @throws BufferUnderflowException if the records are truncated
      */
     static @Nullable Fault fault(ByteBuffer in, int count, long baseTimestamp, RecordRules rules) {
         for (int i = 0; i < count; i++) {
             int size = varint(in);
             if (size < 0 || size > in.remaining()) {
                 return ProducedBatch.invalid(
-                        "record " + i + " of " + size + " bytes, " + in.remaining() + " are left");
+                        "record "
+                                + i
+                                + " declares "
+                                + size
+                                + " bytes, but the remaining size is "
+                                + in.remaining()
+                                + " bytes");
             }
             int end = in.position() + size;
             Fault fault = recordFault(in, i, baseTimestamp, rules);
@@ -33,11 +40,11 @@ final class RecordStructure {
                 return fault;
             }
             if (in.position() != end) {
-                return ProducedBatch.invalid("record " + i + " is not as long as it says");
+                return ProducedBatch.invalid("record " + i + " does not have its declared length");
             }
         }
         return in.hasRemaining()
-                ? ProducedBatch.invalid(in.remaining() + " bytes after the last record")
+                ? ProducedBatch.invalid(in.remaining() + " extra bytes after the last record")
                 : null;
     }
 
@@ -50,7 +57,7 @@ final class RecordStructure {
         }
         int delta = varint(in);
         if (delta != index) {
-            return ProducedBatch.invalid("offset delta " + delta + " in record " + index);
+            return ProducedBatch.invalid("invalid offset delta " + delta + " in record " + index);
         }
         int key = varint(in);
         if (rules.keyed() && key < 0) {
@@ -60,7 +67,8 @@ final class RecordStructure {
         skip(in, varint(in), true);
         int headers = varint(in);
         if (headers < 0) {
-            return ProducedBatch.invalid("record " + index + " with " + headers + " headers");
+            return ProducedBatch.invalid(
+                    "record " + index + " declares an invalid count of " + headers + " headers");
         }
         rules.delays().count(headers);
         for (int i = 0; i < headers; i++) {
@@ -75,7 +83,8 @@ final class RecordStructure {
     }
 
     static Fault keyless(int index) {
-        return ProducedBatch.invalid("record " + index + " has no key, and the topic is compacted");
+        return ProducedBatch.invalid(
+                "record " + index + " has no key, which a compacted topic requires");
     }
 
     private static void skip(ByteBuffer in, int length, boolean nullable) {

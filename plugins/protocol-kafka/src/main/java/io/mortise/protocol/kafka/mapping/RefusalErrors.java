@@ -11,11 +11,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 import java.util.concurrent.CompletionException;
 
-/** A refusal as Kafka's error code. */
+/** Maps the broker's refusals to Kafka error codes. */
 public final class RefusalErrors {
     private RefusalErrors() {}
 
-    /** The code that makes a client do what the refusal's remedy asks. */
+    /** Returns the Kafka error that makes a client follow the refusal's remedy. */
     public static Errors of(Refusal refusal) {
         return switch (refusal.reason()) {
             case INVALID_REQUEST -> Errors.INVALID_REQUEST;
@@ -57,12 +57,12 @@ public final class RefusalErrors {
         };
     }
 
-    /** Of what a stage failed with. */
+    /** Returns the Kafka error for the exception with which a stage failed. */
     public static Errors of(Throwable failure) {
         return of(refusal(failure));
     }
 
-    /** What to tell the client about it. */
+    /** Returns the error message for the client. */
     public static String message(Throwable failure) {
         return refusal(failure).message();
     }

@@ -9,7 +9,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Bytes of a part wherever it lies. */
+/** Reads the bytes of a part of a fetch result, whether it is in memory or in a file. */
 public final class SliceBytes {
     private SliceBytes() {}
 
@@ -27,7 +27,7 @@ public final class SliceBytes {
             if (region.file().read(bytes, region.position() + bytes.position()) < 0) {
                 throw new EOFException(
                         region.file().path()
-                                + " ends before "
+                                + " ends before position "
                                 + region.position()
                                 + "+"
                                 + region.length());

@@ -5,23 +5,26 @@ package io.mortise.protocol.kafka.mapping;
 import java.nio.ByteBuffer;
 
 /**
- * The chunks of snappy-java's framing. Its reader allocates what a chunk declares before looking at
- * a byte of it, so what is declared is compared with what is there first.
+ * Validates the chunk sizes in snappy-java's framing. That library allocates a chunk's declared
+ * size before reading it, so declared sizes are first checked against the available bytes.
  */
 final class SnappyChunks {
-    /** 0x82 "SNAPPY" 0x00. */
+    /** The magic bytes of the framing: 0x82 "SNAPPY" 0x00. */
     private static final long MAGIC = 0x82534e4150505900L;
 
     private static final int HEADER_BYTES = 16;
 
-    /** Snappy's densest element, a copy of 64 bytes, takes 3; with room to spare. */
+    /**
+     * An upper bound on the compression ratio, with a margin. Snappy's densest element encodes 64
+     * bytes in 3.
+     */
     private static final int MAX_RATIO = 32;
 
     private SnappyChunks() {}
 
     /**
-     * Whether every chunk lies within the bytes between position and limit and declares no more
-     * than it can hold.
+     * Returns true if every chunk fits between the buffer's position and limit and declares a
+     * possible uncompressed size.
      */
     static boolean plausible(ByteBuffer records) {
         ByteBuffer in = records.duplicate();

@@ -9,16 +9,16 @@ import org.apache.kafka.common.Uuid;
 
 import java.util.UUID;
 
-/** Topic ids in both spellings. */
+/** Converts topic ids between Kafka's type and the broker's. */
 public final class TopicIds {
     private TopicIds() {}
 
-    /** As Kafka's messages carry it. */
+    /** Converts a topic id to Kafka's type. */
     public static Uuid kafka(TopicId id) {
         return new Uuid(id.uuid().getMostSignificantBits(), id.uuid().getLeastSignificantBits());
     }
 
-    /** As the broker knows it. */
+    /** Converts a topic id to the broker's type. */
     public static TopicId mortise(Uuid id) {
         return new TopicId(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
     }

@@ -3,13 +3,13 @@
 
 package io.mortise.protocol.kafka.mapping;
 
-/** Kafka's rule for topic names. */
+/** Validates topic names by Kafka's rules. */
 public final class TopicNames {
     private static final int MAX_LENGTH = 249;
 
     private TopicNames() {}
 
-    /** Whether a topic may have that name. */
+    /** Returns true if the name is a valid topic name. */
     public static boolean legal(String name) {
         if (name.isEmpty() || name.length() > MAX_LENGTH || name.equals(".") || name.equals("..")) {
             return false;

@@ -1,7 +1,10 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-/** Between Kafka's words and the broker's: error codes, topic configs, record batches. */
+/**
+ * Converts between Kafka's representations and the broker's: error codes, topic ids and names, and
+ * record batches.
+ */
 @NullMarked
 package io.mortise.protocol.kafka.mapping;
 

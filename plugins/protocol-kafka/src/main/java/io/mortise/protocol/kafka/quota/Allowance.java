@@ -5,19 +5,19 @@ package io.mortise.protocol.kafka.quota;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the clients that share one quota have used: a token bucket that holds one second's worth and
- * may go into debt. Any thread.
+ * Tracks the usage of the clients that share one quota, as a token bucket that holds one second of
+ * quota and can go into debt. Thread-safe.
  */
 public final class Allowance {
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Keeps sums from overflowing. */
+    /** The maximum debt, which prevents arithmetic overflow. */
     private static final long MAX_DEBT_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final double quota;
     private final double nanosPerUnit;
 
-    /** When all that was used is paid for. */
+    /** The time at which the quota will have covered all usage so far. */
     private long paidAtNanos;
 
     Allowance(QuotaKind kind, double quota, long nowNanos) {
@@ -26,16 +26,16 @@ public final class Allowance {
         this.paidAtNanos = nowNanos - BURST_NANOS;
     }
 
-    /** As it was set. */
+    /** Returns the configured quota value. */
     public double quota() {
         return quota;
     }
 
     /**
-     * Notes what was used.
+     * Records usage.
      *
-     * @param amount bytes, or nanoseconds of work
-     * @return for how many nanoseconds its clients have to pause; 0 within the quota
+     * @param amount bytes, or nanoseconds of request handling
+     * @return the throttle time in nanoseconds, or 0 if the usage is within the quota
      */
     public synchronized long use(long amount, long nowNanos) {
         double debt = Math.max(paidAtNanos - nowNanos, -BURST_NANOS) + amount * nanosPerUnit;
@@ -44,7 +44,7 @@ public final class Allowance {
         return Math.max(0, bounded);
     }
 
-    /** Whether a new one would be the same. */
+    /** Returns true if the bucket is full, and therefore equivalent to a new one. */
     synchronized boolean isUnused(long nowNanos) {
         return paidAtNanos - nowNanos <= -BURST_NANOS;
     }

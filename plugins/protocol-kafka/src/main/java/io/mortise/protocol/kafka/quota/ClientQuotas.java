@@ -24,8 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * The quotas, kept among the plugin's definitions in the metadata, and this node's allowances. A
- * definition's text is {@code KEY=VALUE} for each quota, with spaces between them. Any thread.
+ * Manages the client quotas, which are stored as plugin definitions in the metadata, and their
+ * usage on this node. A definition is a space-separated list of {@code KEY=VALUE} pairs.
+ * Thread-safe.
  */
 public final class ClientQuotas implements Registration {
     private static final int MAX_ENTITIES = 100_000;
@@ -33,9 +34,9 @@ public final class ClientQuotas implements Registration {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * Who shares an allowance.
+     * Identifies the clients that share one allowance.
      *
-     * @param user null where the entity speaks of no user; likewise {@code clientId}
+     * @param user null if the entity has no user; the same applies to {@code clientId}
      */
     private record Share(
             QuotaEntity entity,
@@ -53,7 +54,7 @@ public final class ClientQuotas implements Registration {
     private final AtomicLong sweptNanos;
     private final Registration following;
 
-    /** Knows the stored quotas when it returns. */
+    /** Loads the stored quotas before returning, and subscribes to changes. */
     public ClientQuotas(Definitions definitions, Clock clock) {
         this.definitions = definitions;
         this.clock = clock;
@@ -95,16 +96,16 @@ public final class ClientQuotas implements Registration {
                         .collect(Collectors.joining(" "));
     }
 
-    /** Of all tenants; a view that follows changes. */
+    /** Returns a live view of the quotas of all tenants. */
     public Map<QuotaEntity, Map<QuotaKind, Double>> all() {
         return Collections.unmodifiableMap(quotas);
     }
 
     /**
-     * Sets some quotas of an entity and removes others, in one step.
+     * Atomically sets some quotas of an entity and removes others.
      *
-     * @return completes when that is committed and holds here; fails with a {@link
-     *     RefusedException}
+     * @return a stage that completes when the change is committed and in effect on this node, or
+     *     fails with a {@link RefusedException}
      */
     public CompletionStage<Void> alter(
             QuotaEntity entity, Map<QuotaKind, Double> set, Set<QuotaKind> removed) {
@@ -113,7 +114,9 @@ public final class ClientQuotas implements Registration {
             return CompletableFuture.failedFuture(
                     new RefusedException(
                             Reason.QUOTA_EXCEEDED,
-                            MAX_ENTITIES + " entities have quotas, which is the bound"));
+                            MAX_ENTITIES
+                                    + " entities have quotas, which is the maximum; remove the"
+                                    + " quotas that are not needed"));
         }
         Map<QuotaKind, Double> after = new EnumMap<>(QuotaKind.class);
         after.putAll(before);
@@ -128,18 +131,21 @@ public final class ClientQuotas implements Registration {
                                         : alter(entity, set, removed));
     }
 
-    /** Goes up when {@link #allowance} may answer otherwise. One volatile read. */
+    /**
+     * Returns a counter that increases when the result of {@link #allowance} may have changed.
+     * Costs one volatile read.
+     */
     public long version() {
         return version.get();
     }
 
-    /** Tells {@code listener} of each change, on the metadata thread. */
+    /** Calls {@code listener} on the metadata thread after each quota change. */
     public Registration onChange(Runnable listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
 
-    /** What a client draws on, or null if no quota of that kind holds for it. */
+    /** Returns the client's allowance, or null if no quota of this kind applies to it. */
     public @Nullable Allowance allowance(QuotaKind kind, Principal principal, String clientId) {
         if (quotas.isEmpty()) {
             return null;
@@ -154,7 +160,10 @@ public final class ClientQuotas implements Registration {
         return null;
     }
 
-    /** Clients choose their ids: too many of them, and too long ones, share one allowance. */
+    /**
+     * Finds or creates an allowance. Clients choose their own ids, so ids that are too long or too
+     * numerous share one allowance.
+     */
     private Allowance allowance(
             QuotaEntity entity,
             QuotaKind kind,
@@ -177,7 +186,7 @@ public final class ClientQuotas implements Registration {
         if (now - last > SWEEP_NANOS
                 && sweptNanos.compareAndSet(last, now)
                 && allowances.values().removeIf(it -> it.isUnused(now))) {
-            version.incrementAndGet(); // connections let go of those, too
+            version.incrementAndGet(); // makes connections drop the removed allowances
         }
     }
 

@@ -15,19 +15,21 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Whom quotas are set for. Each of the two names is null where the entity does not speak of it, and
- * {@link #DEFAULT} for everyone without quotas of their own.
+ * The user and client id to which quotas apply. Each name is null if the entity does not include
+ * it, or {@link #DEFAULT} to match all that have no quota of their own.
  */
 public record QuotaEntity(TenantId tenant, @Nullable String user, @Nullable String clientId) {
-    /** Kafka allows no entity an empty name. */
+    /**
+     * The name of the default entity. It is unambiguous because Kafka forbids empty entity names.
+     */
     public static final String DEFAULT = "";
 
-    /** Longest name, in characters. */
+    /** The maximum length of a name, in characters. */
     public static final int MAX_NAME_LENGTH = 255;
 
     private static final String PREFIX = "quota/";
 
-    /** Those that may hold for a client, the most specific first (KIP-55). */
+    /** Returns the entities that can apply to a client, most specific first (KIP-55). */
     static List<QuotaEntity> of(Principal principal, String clientId) {
         List<QuotaEntity> entities = new ArrayList<>();
         for (String user : new @Nullable String[] {principal.name(), DEFAULT, null}) {
@@ -35,16 +37,16 @@ public record QuotaEntity(TenantId tenant, @Nullable String user, @Nullable Stri
                 entities.add(new QuotaEntity(principal.tenant(), user, client));
             }
         }
-        entities.removeLast(); // speaks of nobody
+        entities.removeLast(); // has neither a user nor a client id
         return entities;
     }
 
-    /** The name of its definition: {@code quota/TENANT/USER/CLIENT}. */
+    /** Returns the name of the entity's definition: {@code quota/TENANT/USER/CLIENT}. */
     String definition() {
         return PREFIX + encode(tenant.name()) + "/" + encode(user) + "/" + encode(clientId);
     }
 
-    /** The entity of a definition; null if that is no quota. */
+    /** Parses a definition name, or returns null if it does not name a quota. */
     static @Nullable QuotaEntity ofDefinition(String name) {
         if (!name.startsWith(PREFIX)) {
             return null;

@@ -7,26 +7,29 @@ import org.jspecify.annotations.Nullable;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What a quota bounds. */
+/** The resource that a quota limits. */
 public enum QuotaKind {
-    /** Bytes of produce requests a second. */
+    /** Bytes of produce requests per second. */
     PRODUCER_BYTE_RATE,
-    /** Bytes of fetch responses a second. */
+    /** Bytes of fetch responses per second. */
     CONSUMER_BYTE_RATE,
-    /** Time of event loops, in per cent of one. */
+    /** Request handling time, as a percentage of one event loop. */
     REQUEST_PERCENTAGE;
 
-    /** As Kafka names it. */
+    /** Returns Kafka's config key for this quota. */
     public String key() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The kind of that key, or null. */
+    /** Returns the kind with this config key, or null. */
     public static @Nullable QuotaKind of(String key) {
         return Stream.of(values()).filter(it -> it.key().equals(key)).findFirst().orElse(null);
     }
 
-    /** In how many nanoseconds a quota pays for one byte, or one nanosecond of work. */
+    /**
+     * Returns the nanoseconds that the quota needs to cover one byte, or one nanosecond of request
+     * handling.
+     */
     double nanosPerUnit(double quota) {
         return (this == REQUEST_PERCENTAGE ? 100 : 1e9) / quota;
     }

@@ -6,15 +6,18 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.Schema;
 
 /**
- * Sets {@code throttle_time_ms} in any response. Kafka's generated classes share no type that has
- * it, and some refuse to write it in their older versions. Any thread.
+ * Sets {@code throttle_time_ms} in any response. Kafka's generated classes have no common type with
+ * this field, and some refuse to write it in older versions. Thread-safe.
  */
 public final class ThrottleTimes {
     private static final String FIELD = "throttle_time_ms";
 
     private ThrottleTimes() {}
 
-    /** Does nothing where that version has no such field. By reflection: for throttled clients. */
+    /**
+     * Sets the throttle time if this version has the field. Uses reflection, so call it only for
+     * throttled clients.
+     */
     public static void set(ApiMessage response, short version, int millis) {
         Class<?> type = response.getClass();
         try {
@@ -23,7 +26,8 @@ public final class ThrottleTimes {
                 type.getMethod("setThrottleTimeMs", int.class).invoke(response, millis);
             }
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError(type + " is not as Kafka generates messages", e);
+            throw new LinkageError(
+                    type + " does not have the members of a generated Kafka message class", e);
         }
     }
 }

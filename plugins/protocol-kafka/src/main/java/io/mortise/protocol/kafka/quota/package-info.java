@@ -1,6 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Client quotas (KIP-13, KIP-124): which there are, which hold for a client, and what it owes. */
+/**
+ * Client quotas (KIP-13, KIP-124): their storage, their selection for a client, and usage tracking.
+ */
 @NullMarked
 package io.mortise.protocol.kafka.quota;
 

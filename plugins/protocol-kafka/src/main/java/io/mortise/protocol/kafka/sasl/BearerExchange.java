@@ -12,16 +12,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * OAUTHBEARER (RFC 7628): one message with a token. Extensions (KIP-342) are passed over. A bad
- * token fails at once, without the RFC's error challenge, which some clients take for success.
+ * The OAUTHBEARER mechanism (RFC 7628), in which the client sends one message with a token.
+ * Extensions (KIP-342) are ignored. An invalid token fails immediately, without the RFC's error
+ * challenge, which some clients mistake for success.
  */
 record BearerExchange(SaslClient client) implements SaslExchange {
     private static final Pattern HEADER = Pattern.compile("[ny],(?:a=([^,]*))?,");
     private static final Pattern AUTH = Pattern.compile("auth=(?i:Bearer) +(\\S+)");
 
-    /** Clients make such tokens, which end with a dot, unless they are told where to get one. */
+    /**
+     * The refusal for unsigned tokens, which end with a dot. Clients create them unless a token
+     * source is configured.
+     */
     private static final Refusal UNSIGNED =
-            SaslText.refusal("the token is no signed JSON Web Token");
+            SaslText.refusal("the token is not a signed JSON Web Token");
 
     @Override
     public void respond(byte[] message, Next next) {
@@ -34,7 +38,7 @@ record BearerExchange(SaslClient client) implements SaslExchange {
                         .findFirst()
                         .orElse(null);
         if (!header.matches() || auth == null) {
-            next.refused(SaslText.malformed("the message of OAUTHBEARER"));
+            next.refused(SaslText.malformed("the OAUTHBEARER message"));
             return;
         }
         String actsFor = SaslText.name(Objects.requireNonNullElse(header.group(1), ""));
@@ -52,12 +56,16 @@ record BearerExchange(SaslClient client) implements SaslExchange {
                 });
     }
 
-    /** What no authenticator knows is let in as anonymous; that is for names, not for tokens. */
+    /**
+     * Completes the login. The kernel admits unrecognized credentials as anonymous, which is not
+     * acceptable for a token.
+     */
     private static void conclude(Admission admission, String actsFor, Next next) {
         if (admission.principal().anonymous()) {
             next.refused(UNSIGNED);
         } else if (!actsFor.isEmpty() && !actsFor.equals(admission.principal().name())) {
-            next.refused(SaslText.refusal("the token is not that of the authorization id"));
+            next.refused(
+                    SaslText.refusal("the authorization id does not match the token's principal"));
         } else {
             next.accepted(admission, new byte[0]);
         }

@@ -4,7 +4,10 @@ package io.mortise.protocol.kafka.sasl;
 
 import java.util.Objects;
 
-/** PLAIN (RFC 4616): one message with name and password. */
+/**
+ * The PLAIN mechanism (RFC 4616), in which the client sends one message with a user name and
+ * password.
+ */
 record PlainExchange(SaslClient client) implements SaslExchange {
     @Override
     public void respond(byte[] message, Next next) {

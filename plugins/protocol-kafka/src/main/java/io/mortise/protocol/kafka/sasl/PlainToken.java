@@ -12,7 +12,7 @@ import java.util.Arrays;
  * User name and password of SASL/PLAIN: {@code [authzid] NUL authcid NUL passwd} (RFC 4616, section
  * 2).
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through once, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
 record PlainToken(String username, byte[] password) {
     static PlainToken parse(byte[] token) {
         int first = indexOfNul(token, 0);
@@ -21,7 +21,7 @@ record PlainToken(String username, byte[] password) {
         String username = text(token, first + 1, second);
         if (username.isEmpty() || !(authorization.isEmpty() || authorization.equals(username))) {
             throw new MalformedRequestException(
-                    "SASL/PLAIN without a user name, or acting for another user");
+                    "the SASL/PLAIN user name is empty or differs from the authorization id");
         }
         return new PlainToken(username, Arrays.copyOfRange(token, second + 1, token.length));
     }
@@ -32,7 +32,8 @@ record PlainToken(String username, byte[] password) {
                 return i;
             }
         }
-        throw new MalformedRequestException("SASL/PLAIN token without its two NUL");
+        throw new MalformedRequestException(
+                "the SASL/PLAIN message does not have two NUL separators");
     }
 
     private static String text(byte[] token, int from, int to) {

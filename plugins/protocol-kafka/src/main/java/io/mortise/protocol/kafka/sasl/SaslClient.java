@@ -12,19 +12,19 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * A connection as the mechanisms see it.
+ * The client connection, as seen by the SASL mechanisms.
  *
- * @param gone whether it has ended; asked on any thread
- * @param loop its event loop
+ * @param gone returns true if the connection is closed; called from any thread
+ * @param loop the connection's event loop
  */
 public record SaslClient(
         Security security, InetSocketAddress remote, BooleanSupplier gone, Executor loop) {
-    /** What it shows or claims, for the kernel. */
+    /** Creates the credentials to pass to the kernel. */
     Credentials credentials(@Nullable String name, byte @Nullable [] password) {
         return new Credentials(name, password, "", "kafka", remote);
     }
 
-    /** Has the authenticators judge a password or a token. */
+    /** Verifies a password or token with the broker's authenticators. */
     void authenticate(
             @Nullable String name, byte[] password, Security.AuthenticationCallback callback) {
         security.authenticate(credentials(name, password), gone, loop, callback);

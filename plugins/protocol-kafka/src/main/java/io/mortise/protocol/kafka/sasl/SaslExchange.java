@@ -5,24 +5,29 @@ package io.mortise.protocol.kafka.sasl;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
 
-/** One client's way through one mechanism. On its event loop. */
+/**
+ * One client's authentication exchange with one SASL mechanism. Confined to the connection's event
+ * loop.
+ */
 public interface SaslExchange {
-    /** Takes the client's next message, and tells {@code next} once: at once or later. */
+    /**
+     * Handles the client's next message and calls {@code next} exactly once, immediately or later.
+     */
     void respond(byte[] message, Next next);
 
-    /** What follows a message. */
+    /** Receives the result of one SASL message. */
     interface Next {
-        /** The client has to answer this. */
+        /** Called with a challenge to which the client must respond. */
         void challenge(byte[] challenge);
 
         /**
-         * It is over.
+         * Called when authentication succeeds.
          *
-         * @param last for the client; may be empty
+         * @param last the final message for the client; may be empty
          */
         void accepted(Admission admission, byte[] last);
 
-        /** It is over. */
+        /** Called when authentication fails. */
         void refused(Refusal refusal);
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Which mechanisms are offered: that follows the authenticators that are started. Any thread. */
+/** The offered SASL mechanisms, which depend on the running authenticators. Thread-safe. */
 public final class SaslMechanisms {
     private static final String PLAIN = "PLAIN";
     private static final String OAUTHBEARER = "OAUTHBEARER";
@@ -21,14 +21,16 @@ public final class SaslMechanisms {
     private final RandomGenerator random;
 
     /**
-     * @param random secure: it makes nonces
+     * Creates the set of mechanisms.
+     *
+     * @param random generates nonces, so it must be cryptographically secure
      */
     public SaslMechanisms(Security security, RandomGenerator random) {
         this.security = security;
         this.random = random;
     }
 
-    /** Their names. */
+    /** Returns the names of the offered mechanisms. */
     public List<String> offered() {
         List<String> names = new ArrayList<>(List.of(PLAIN));
         if (security.acceptsProofs()) {
@@ -40,7 +42,7 @@ public final class SaslMechanisms {
         return names;
     }
 
-    /** A new exchange, or null if that mechanism is not offered. */
+    /** Starts an exchange, or returns null if the mechanism is not offered. */
     public @Nullable SaslExchange begin(String name, SaslClient client) {
         if (!offered().contains(name)) {
             return null;

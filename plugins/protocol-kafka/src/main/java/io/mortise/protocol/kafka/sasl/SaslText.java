@@ -7,19 +7,22 @@ import io.mortise.spi.Refusal;
 
 import java.nio.charset.StandardCharsets;
 
-/** What the messages of SCRAM and OAUTHBEARER have in common (RFC 5801, section 4). */
+/** Text handling shared by SCRAM and OAUTHBEARER messages (RFC 5801, section 4). */
 final class SaslText {
-    /** Room for a token with hundreds of groups in it. */
+    /** The maximum message size, which is enough for a token with hundreds of groups. */
     static final int MAX_BYTES = 64 << 10;
 
     private SaslText() {}
 
-    /** The message as text; empty, which is no message of any mechanism, if it is too long. */
+    /**
+     * Decodes a message. If it is too long, returns an empty string, which is invalid in every
+     * mechanism.
+     */
     static String of(byte[] message) {
         return message.length > MAX_BYTES ? "" : new String(message, StandardCharsets.UTF_8);
     }
 
-    /** A name has its commas and equals signs escaped. */
+    /** Unescapes the commas and equals signs in a name. */
     static String name(String escaped) {
         return escaped.replace("=2C", ",").replace("=3D", "=");
     }

@@ -17,7 +17,10 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** SCRAM (RFC 5802, section 7) without channel binding, as Kafka speaks it: two messages. */
+/**
+ * The SCRAM mechanism (RFC 5802, section 7) without channel binding, as in Kafka. The client sends
+ * two messages.
+ */
 final class ScramExchange implements SaslExchange {
     private static final int NONCE_BYTES = 24;
     private static final Pattern FIRST =
@@ -29,15 +32,18 @@ final class ScramExchange implements SaslExchange {
     private static final String PROOF = ",p=";
 
     /**
-     * What the first message has settled.
+     * The state after the client's first message.
      *
-     * @param header the client's, in base64
-     * @param nonce the client's and then ours
-     * @param said both first messages, as the AuthMessage begins
+     * @param header the client's GS2 header, in base64
+     * @param nonce the client's nonce followed by the server's
+     * @param said the first messages of client and server, which begin the AuthMessage
      */
     private record Begun(
             ScramLogin login, String header, String clientNonce, String nonce, String said) {
-        /** librdkafka before 2.6.1 puts its own nonce before the whole one once more. */
+        /**
+         * Returns true if the nonce is valid. Also accepts the form of librdkafka before 2.6.1,
+         * which prepends the client nonce again.
+         */
         boolean isNonce(String shown) {
             return shown.equals(nonce) || shown.equals(clientNonce + nonce);
         }
@@ -72,7 +78,7 @@ final class ScramExchange implements SaslExchange {
         Credentials claimed = client.credentials(SaslText.name(message.group("name")), null);
         ScramLogin login = client.security().scram(claimed, mechanism);
         if (login == null) {
-            next.refused(SaslText.refusal(mechanism.saslName() + " is not offered any more"));
+            next.refused(SaslText.refusal(mechanism.saslName() + " is no longer offered"));
             return;
         }
         byte[] own = new byte[NONCE_BYTES];
@@ -95,7 +101,7 @@ final class ScramExchange implements SaslExchange {
         }
         String actsFor = Objects.requireNonNullElse(first.group("actsFor"), "");
         if (!actsFor.isEmpty() && !actsFor.equals(first.group("name"))) {
-            return SaslText.refusal("the authorization id is not the user's name");
+            return SaslText.refusal("the authorization id does not match the user name");
         }
         return Objects.requireNonNullElse(first.group("extensions"), "").contains(",tokenauth=true")
                 ? SaslText.refusal("delegation tokens are not supported")
@@ -110,7 +116,8 @@ final class ScramExchange implements SaslExchange {
             next.refused(SaslText.malformed("the final message of " + mechanism.saslName()));
         } else if (!begun.isNonce(fields.group("nonce"))
                 || !begun.header().equals(fields.group("header"))) {
-            next.refused(SaslText.refusal("nonce or header are not those of the first message"));
+            next.refused(
+                    SaslText.refusal("the SCRAM nonce or header does not match the first message"));
         } else {
             verify(begun.login(), bytes(begun.said() + "," + fields.group()), proof, next);
         }

@@ -68,9 +68,9 @@ import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * The APIs that are spoken. Kafka's own {@code ApiKeys} would load the schemas of all of its
- * messages, a quarter of a second and a dozen megabytes, before the first client comes; a test
- * keeps the two alike.
+ * The supported Kafka APIs and their versions. Kafka's {@code ApiKeys} is avoided because it loads
+ * all message schemas, which would cost about 250 ms and 12 MB before the first client connects. A
+ * test keeps the two consistent.
  */
 public enum Api {
     PRODUCE(0, 3, 13, 9),
@@ -151,45 +151,48 @@ public enum Api {
         this.flexibleFrom = flexibleFrom;
     }
 
-    /** The number on the wire. */
+    /** Returns the API key that is used on the wire. */
     public short key() {
         return key;
     }
 
-    /** First version that is understood. */
+    /** Returns the lowest supported version. */
     public short minVersion() {
         return minVersion;
     }
 
-    /** Last version that is understood. */
+    /** Returns the highest supported version. */
     public short maxVersion() {
         return maxVersion;
     }
 
-    /** Whether requests of that version are understood. */
+    /** Returns true if the request version is supported. */
     public boolean supports(short version) {
         return version >= minVersion && version <= maxVersion;
     }
 
-    /** 2 where headers have tagged fields (KIP-482), else 1. */
+    /** Returns the request header version: 2 with tagged fields (KIP-482), otherwise 1. */
     public short requestHeaderVersion(short version) {
         return (short) (version >= flexibleFrom ? 2 : 1);
     }
 
     /**
-     * 1 where headers have tagged fields, else 0: always for ApiVersions, which must be read by
-     * anybody (KIP-511).
+     * Returns the response header version: 1 with tagged fields, otherwise 0. ApiVersions always
+     * uses 0 so that every client can read it (KIP-511).
      */
     public short responseHeaderVersion(short version) {
         return (short) (version >= flexibleFrom && this != API_VERSIONS ? 1 : 0);
     }
 
-    /** Whether a client may call it before it is known; no quota counts those. */
+    /**
+     * Returns true if a client may call this API before authentication. Such requests do not count
+     * towards quotas.
+     */
     boolean precedesLogin() {
         return this == API_VERSIONS || this == SASL_HANDSHAKE || this == SASL_AUTHENTICATE;
     }
 
-    /** An empty request, to be read into. */
+    /** Creates an empty request message to decode into. */
     ApiMessage newRequest() {
         return switch (this) {
             case PRODUCE -> new ProduceRequestData();

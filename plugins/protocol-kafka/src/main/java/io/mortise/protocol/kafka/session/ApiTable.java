@@ -12,18 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Every API that is answered, with its versions. What is not in here is neither advertised nor
- * understood.
+ * Maps API keys to their handlers. An API that is not in the table is neither advertised nor
+ * accepted.
  */
 public final class ApiTable {
-    /** One API. */
+    /** An API and its handler. */
     public record Entry(Api api, RequestHandler<ApiMessage> handler) {}
 
     private final @Nullable Entry[] byKey = new @Nullable Entry[128];
     private final List<Entry> entries = new ArrayList<>();
 
-    /** Adds an API. */
-    @SuppressWarnings("unchecked") // the message class belongs to the key
+    /** Registers the handler of an API. */
+    @SuppressWarnings("unchecked") // the API key determines the message class
     public <Q extends ApiMessage> ApiTable add(Api api, RequestHandler<Q> handler) {
         Entry entry = new Entry(api, (RequestHandler<ApiMessage>) handler);
         byKey[api.key()] = entry;
@@ -31,12 +31,12 @@ public final class ApiTable {
         return this;
     }
 
-    /** The API of a key, or null. */
+    /** Returns the entry for an API key, or null. */
     public @Nullable Entry find(short key) {
         return key < 0 || key >= byKey.length ? null : byKey[key];
     }
 
-    /** The answer to an ApiVersions request, with every API in here and the features given. */
+    /** Returns an ApiVersions response that lists all APIs in this table. */
     public ApiVersionsResponseData versions() {
         ApiVersionsResponseData response = new ApiVersionsResponseData();
         for (Entry entry : entries) {
@@ -51,14 +51,14 @@ public final class ApiTable {
     }
 
     /**
-     * KIP-896: old librdkafka judges a broker by Produce versions 0 to 2, which are advertised
-     * only.
+     * Returns the lowest advertised version. Produce 0 to 2 are advertised but not supported,
+     * because old librdkafka versions use them to detect broker features (KIP-896).
      */
     private static short advertisedMin(Entry entry) {
         return entry.api == Api.PRODUCE ? 0 : entry.api.minVersion();
     }
 
-    /** The answer to an ApiVersions request of a version that nobody knows. */
+    /** Returns the response to an ApiVersions request with an unsupported version. */
     ApiVersionsResponseData unsupportedVersion() {
         return versions().setErrorCode(Errors.UNSUPPORTED_VERSION.code());
     }

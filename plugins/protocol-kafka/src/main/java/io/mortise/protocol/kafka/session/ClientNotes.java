@@ -11,36 +11,39 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one client has told of itself in its requests, kept for the administration: a reference for
- * each request that says something, nothing for each message. Event loop.
+ * Information from a client's requests, kept for the administration API. Stores at most one
+ * reference per request and does no work per message. Confined to the event loop.
  */
 public final class ClientNotes {
     private String software = "";
     private String group = "";
     private Fetched fetched = List::of;
 
-    /** What a fetch names. */
+    /** The targets of a fetch request. */
     public interface Fetched {
-        /** Its topics, with the partitions and offsets. */
+        /** Returns the fetched topics with their partitions and offsets. */
         List<Source> sources();
     }
 
-    /** Its library, as ApiVersions names it (KIP-511). */
+    /** Records the client library that ApiVersions reports (KIP-511). */
     public void software(String name, String version) {
         software = (name + " " + version).strip();
     }
 
-    /** It acts for a group; empty: it has left it. */
+    /** Records the client's group. An empty id means that it has left the group. */
     public void group(String id) {
         group = id;
     }
 
-    /** Its latest fetch. */
+    /** Records the targets of the client's latest fetch. */
     public void fetches(Fetched targets) {
         fetched = targets;
     }
 
-    /** Consumers keep their own positions: nothing is in flight. */
+    /**
+     * Returns the client's activity. No messages are in flight, because Kafka consumers track their
+     * own positions.
+     */
     Activity activity(int requests) {
         List<Source> sources = new ArrayList<>();
         if (!group.isEmpty()) {

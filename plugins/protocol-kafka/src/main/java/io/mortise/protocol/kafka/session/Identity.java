@@ -31,26 +31,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Who a connection acts for. A client that does not begin SASL before its first real request is the
- * user that its certificate names, or else is offered to the authenticators as an anonymous one.
+ * The authentication state and principal of a connection. A client that sends a regular request
+ * without starting SASL is authenticated as the user in its certificate, or otherwise as anonymous
+ * if the authenticators allow it.
  */
 public final class Identity {
-    /** What came of a SASL message. */
+    /** Receives the result of one SASL message. */
     @FunctionalInterface
     public interface Outcome {
         /**
-         * @param answer for the client
-         * @param refusal null if it is let in, or has to go on
+         * Called when the message has been processed.
+         *
+         * @param answer the bytes to send to the client
+         * @param refusal null if authentication succeeded or continues
          */
         void completed(byte[] answer, @Nullable Refusal refusal);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger("io.mortise.connections");
 
-    /** Longer times overflow in clients' timers, which then log in again without end. */
+    /**
+     * The maximum session lifetime reported to clients. Larger values overflow their timers and
+     * cause endless re-authentication.
+     */
     private static final long MAX_TOLD_MILLIS = Integer.MAX_VALUE;
 
-    /** For a SCRAM client to run its iterations. */
+    /**
+     * The time that a re-authentication may continue after expiry, so that a SCRAM client can run
+     * its iterations.
+     */
     private static final long GRACE_MILLIS = 10_000;
 
     private final LoginRules logins;
@@ -64,7 +73,7 @@ public final class Identity {
     private boolean rawToken;
     private boolean expired;
 
-    /** Of a new connection: unknown yet. */
+    /** Creates the unauthenticated identity of a new connection. */
     public Identity(LoginRules logins, InetSocketAddress remote) {
         this.logins = logins;
         this.security = logins.security();
@@ -72,14 +81,17 @@ public final class Identity {
         this.host = remote.getAddress() == null ? "" : remote.getAddress().getHostAddress();
     }
 
-    /** Known since before any handler but those of SASL and ApiVersions is called. */
+    /**
+     * Returns the principal, which is known before any handler other than those of SASL and
+     * ApiVersions is called.
+     */
     public Principal principal() {
         return Objects.requireNonNull(principal, "not authenticated");
     }
 
     /**
-     * How long the last credential holds, 0 for as long as the connection does: clients show a
-     * newer one before that (KIP-368).
+     * Returns the session lifetime before which the client must re-authenticate (KIP-368), or 0 if
+     * it is unlimited.
      */
     public long lifeMillis() {
         return exchange == null ? Math.min(lifeMillis, MAX_TOLD_MILLIS) : 0;
@@ -89,42 +101,42 @@ public final class Identity {
         return principal;
     }
 
-    /** Whether it acts for one of them. */
+    /** Returns true if the connection is authenticated as one of the principals. */
     boolean isOneOf(Set<Principal> principals) {
         return principal != null && principals.contains(principal);
     }
 
-    /** Goes up when an answer of {@link #may} may have changed. */
+    /** Returns a counter that increases when the result of {@link #may} may have changed. */
     public long rulesVersion() {
         return security.version();
     }
 
-    /** The peer's address as rules name it. */
+    /** Returns the client's address in the form that access rules use. */
     public String host() {
         return host;
     }
 
-    /** The peer. */
+    /** Returns the client's socket address. */
     public InetSocketAddress remote() {
         return remote;
     }
 
-    /** Whether the rules let this client do it. */
+    /** Returns true if the access rules allow the operation for this client. */
     public boolean may(Operation operation, ResourceType type, String name) {
         return security.allowed(principal(), host, operation, type, name);
     }
 
-    /** Tells the operator that it was refused what it asked for. */
+    /** Reports a denied operation to the operator. */
     public void refused(Operation operation, ResourceType type, String name) {
         security.refused(principal(), host, operation, type, name);
     }
 
-    /** The names of the SASL mechanisms that it may choose. */
+    /** Returns the names of the offered SASL mechanisms. */
     public List<String> mechanisms() {
         return logins.mechanisms().offered();
     }
 
-    /** Begins SASL; false if that mechanism is not offered. */
+    /** Starts a SASL exchange. Returns false if the mechanism is not offered. */
     public boolean chooseMechanism(
             KafkaConnection connection, String mechanism, boolean rawTokensFollow) {
         var client = new SaslClient(security, remote, gone(connection), connection.loop());
@@ -137,7 +149,7 @@ public final class Identity {
         return () -> !connection.connection().channel().isActive();
     }
 
-    /** Whether a SASL message may come now. */
+    /** Returns true if a SASL exchange is in progress. */
     public boolean mechanismChosen() {
         return exchange != null;
     }
@@ -173,7 +185,8 @@ public final class Identity {
                 (admission, _) -> {
                     if (admission == null) {
                         LOG.debug(
-                                "kafka client at {}: there is no user '{}' for its certificate",
+                                "kafka client at {}: user '{}' from its certificate was not"
+                                        + " accepted; trying anonymous access",
                                 remote,
                                 user);
                         asAnonymous(connection);
@@ -204,7 +217,10 @@ public final class Identity {
         }
     }
 
-    /** Handshake version 0: messages and answers are frames without a header. */
+    /**
+     * Handles a SASL message after handshake version 0, where messages and responses are frames
+     * without a header.
+     */
     void onRawToken(KafkaConnection connection, ByteBuf frame) {
         authenticate(
                 connection,
@@ -220,17 +236,17 @@ public final class Identity {
     }
 
     /**
-     * Takes a message of the chosen mechanism. Nothing else of the connection is handled meanwhile,
-     * nor after a refusal: the caller ends it. Event loop.
+     * Handles a message of the selected mechanism on the event loop. The connection is paused
+     * meanwhile, and stays paused after a refusal; the caller must then close it.
      *
-     * @param outcome told once, on the loop, unless the connection has ended
+     * @param outcome called once on the event loop, unless the connection is closed
      */
     public void authenticate(KafkaConnection connection, byte[] message, Outcome outcome) {
         connection.stall();
         Objects.requireNonNull(exchange).respond(message, new Step(connection, outcome));
     }
 
-    /** What follows one SASL message. */
+    /** Applies the result of one SASL message to the connection. */
     private final class Step implements SaslExchange.Next {
         private final KafkaConnection connection;
         private final Outcome outcome;
@@ -243,7 +259,7 @@ public final class Identity {
         @Override
         public void challenge(byte[] challenge) {
             outcome.completed(challenge, null);
-            connection.loop().execute(connection::resume); // not within the request that is read
+            connection.loop().execute(connection::resume); // after the current request
         }
 
         @Override
@@ -270,13 +286,18 @@ public final class Identity {
         }
     }
 
-    /** Takes a first credential, or a newer one of the same user. */
+    /**
+     * Applies a first authentication, or a re-authentication as the same user. Returns the refusal,
+     * or null on success.
+     */
     private @Nullable Refusal admitted(KafkaConnection connection, Admission admission) {
         Principal accepted = admission.principal();
         if (principal != null && !principal.anonymous() && !principal.equals(accepted)) {
             return new Refusal(
                     Reason.BAD_CREDENTIALS,
-                    "the connection acts for '" + principal.name() + "', and for nobody else");
+                    "the connection is authenticated as '"
+                            + principal.name()
+                            + "' and cannot re-authenticate as another user");
         }
         principal = accepted;
         expired = false;
@@ -295,10 +316,13 @@ public final class Identity {
                 connection.loop().schedule(() -> expire(connection), millis, TimeUnit.MILLISECONDS);
     }
 
-    /** A client that is logging in again may finish that, and do nothing else. */
+    /**
+     * Closes the connection when its credential expires. A re-authentication in progress may
+     * finish, but other requests are refused.
+     */
     private void expire(KafkaConnection connection) {
         if (exchange == null || expired) {
-            connection.fail("its credential has expired");
+            connection.fail("the client's credential has expired");
         } else {
             expired = true;
             expireIn(connection, GRACE_MILLIS);

@@ -37,17 +37,17 @@ import java.util.Deque;
 import java.util.Set;
 
 /**
- * One client's connection, on its event loop. Requests are started as they arrive and answered in
- * their order; while too many of them, or too many of their bytes, wait, or the client does not
- * read its answers, nothing more is read.
+ * One Kafka client connection, confined to its event loop. Requests start as they arrive, and
+ * responses are sent in request order. Reading pauses while too many requests or request bytes are
+ * pending, or while the client does not read its responses.
  */
 public final class KafkaConnection extends ChannelInboundHandlerAdapter
         implements ConnectedClient, FrameReservation.Reader {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
     /**
-     * Says of every protocol's clients why they were closed; docs/administration/clients.md names
-     * it.
+     * The logger, shared by all protocols, that records why connections close. See
+     * docs/administration/clients.md.
      */
     private static final Logger CONNECTIONS = LoggerFactory.getLogger("io.mortise.connections");
 
@@ -82,7 +82,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private boolean draining;
     private @Nullable RequestHeader lastHeader;
 
-    /** Of an accepted connection. */
+    /** Creates the handler for an accepted connection. */
     public KafkaConnection(
             Connection connection,
             ApiTable apis,
@@ -100,17 +100,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         this.throttle = new Throttle(quotas, clock, this);
     }
 
-    /** Who the client is. */
+    /** Returns the client's authentication state. */
     public Identity identity() {
         return identity;
     }
 
-    /** The plugin's counters. */
+    /** Returns the plugin's traffic counters. */
     public Traffic traffic() {
         return traffic;
     }
 
-    /** What the client has told of itself. */
+    /** Returns the information that the client's requests have provided about it. */
     public ClientNotes notes() {
         return notes;
     }
@@ -125,28 +125,28 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         return notes.activity(waiting.size());
     }
 
-    /** Kafka has no goodbye. */
+    /** Closes the connection. The Kafka protocol has no disconnect message. */
     @Override
     public void disconnect(String reason) {
         fail(reason);
     }
 
-    /** What the kernel knows of it. */
+    /** Returns the kernel's view of the connection. */
     public Connection connection() {
         return connection;
     }
 
-    /** Its loop. */
+    /** Returns the connection's event loop. */
     public EventLoop loop() {
         return connection.channel().eventLoop();
     }
 
-    /** Whether files can go to the socket without passing through memory here. */
+    /** Returns true if files can be sent with sendfile, which is impossible with TLS. */
     public boolean sendFile() {
         return !connection.encrypted();
     }
 
-    /** Its buffers. */
+    /** Returns the connection's buffer allocator. */
     public ByteBufAllocator allocator() {
         return connection.channel().alloc();
     }
@@ -161,14 +161,18 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         return memory;
     }
 
-    /** Returns true if the response to this request would be sent at once. Event loop. */
+    /**
+     * Returns true if the response to this request would be sent immediately. Call on the event
+     * loop.
+     */
     public boolean isNextToSend(Request<?> request) {
         return request.equals(waiting.peek()) && connection.channel().isWritable();
     }
 
     /**
-     * Returns true if the client has logged in. No request of a login is large, so any other client
-     * is authenticated without SASL before more of its frame is read. Event loop.
+     * Returns true if the client is authenticated. Login requests are never large, so any other
+     * client is authenticated without SASL before more of its frame is read. Call on the event
+     * loop.
      */
     public boolean admitsLargeFrame() {
         if (!isLoggedIn() && stalls == 0) {
@@ -201,25 +205,31 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
                 && waitingBytes < MAX_WAITING_BYTES;
     }
 
-    /** Whether nothing is under way. Event loop. */
+    /** Returns true if no request is pending. Call on the event loop. */
     public boolean idle() {
         return waiting.isEmpty() && backlog.isEmpty();
     }
 
-    /** Starts no further request until {@link #resume}; nests. Event loop. */
+    /**
+     * Starts no further request until {@link #resume} is called. Calls may be nested. Call on the
+     * event loop.
+     */
     public void stall() {
         stalls++;
         connection.channel().config().setAutoRead(false);
     }
 
-    /** Undoes one {@link #stall}. Event loop. */
+    /** Undoes one {@link #stall}. Call on the event loop. */
     public void resume() {
         stalls--;
         startBacklog();
         readOrPause();
     }
 
-    /** Takes no further request and ends when those under way are answered. Event loop. */
+    /**
+     * Stops accepting requests and closes the connection after the pending responses are sent. Call
+     * on the event loop.
+     */
     public void drain() {
         draining = true;
         stall();
@@ -228,7 +238,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
 
     private void endIfDrained() {
         if (draining && waiting.isEmpty()) {
-            closing("the broker's Kafka plugin stops");
+            closing("the broker's Kafka plugin is stopping");
             connection
                     .channel()
                     .writeAndFlush(Unpooled.EMPTY_BUFFER)
@@ -236,7 +246,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Ends the connection. Event loop. */
+    /** Closes the connection and logs the reason. Call on the event loop. */
     public void fail(String why) {
         if (!closed) {
             closing(why);
@@ -244,7 +254,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Tells the log why it ends; of several reasons the first counts. */
+    /** Logs why the connection closes. Only the first reason is logged. */
     private void closing(String why) {
         if (!explained) {
             CONNECTIONS.debug("kafka client at {} closed: {}", connection.remote(), why);
@@ -252,16 +262,19 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         explained = true;
     }
 
-    /** Ends the connection if it acts for one of {@code principals}. Event loop. */
+    /**
+     * Closes the connection if it is authenticated as one of {@code principals}. Call on the event
+     * loop.
+     */
     public void revoke(Set<Principal> principals) {
         if (!identity.isOneOf(principals)) {
             return;
         }
-        String why = "its user was removed or has another password";
+        String why = "the user was removed or the password was changed";
         short changingUsers = Api.ALTER_USER_SCRAM_CREDENTIALS.key();
         if (waiting.stream().anyMatch(it -> it.header().apiKey() == changingUsers)) {
             closing(why);
-            drain(); // who changes their own password learns that it is done
+            drain(); // a client that changes its own password still gets the response
         } else {
             fail(why);
         }
@@ -270,7 +283,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf frame = (ByteBuf) message;
-        traffic.receivedBytes().add(Integer.BYTES + frame.readableBytes()); // with its length
+        traffic.receivedBytes().add(Integer.BYTES + frame.readableBytes()); // with length prefix
         if (closed || !ctx.channel().isActive()) {
             frame.release();
         } else if (stalls > 0 || !backlog.isEmpty()) {
@@ -307,7 +320,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             waiting.add(request);
             waitingBytes += request.frameBytes();
             if (entry.api() != Api.PRODUCE) {
-                request.releaseFrame(); // only record bytes are views of it
+                request.releaseFrame(); // only record bytes reference the frame
             }
             if (waiting.size() > 1 && DEFERRED_APIS.contains(entry.api())) {
                 defer(entry, request);
@@ -337,14 +350,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     }
 
     private void failInternally(@Nullable Request<?> request, RuntimeException cause) {
-        LOG.error("kafka request failed: {}", request == null ? "?" : request.header(), cause);
+        LOG.error(
+                "Unexpected error while handling Kafka request {}; closing the " + "connection",
+                request == null ? "?" : request.header(),
+                cause);
         fail("internal error");
     }
 
     private ApiTable.@Nullable Entry entry(ByteBuf frame) {
         if (!RequestHeader.isReadable(frame)) {
             throw new MalformedRequestException(
-                    "request of " + frame.readableBytes() + " bytes has no header");
+                    "request of " + frame.readableBytes() + " bytes is too short for a header");
         }
         short key = RequestHeader.peekApiKey(frame);
         short version = RequestHeader.peekApiVersion(frame);
@@ -360,12 +376,18 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
                 "API key " + key + " version " + version + " is not supported");
     }
 
-    /** KIP-511: an unknown version is answered as version 0, with error 35 and what is known. */
+    /**
+     * Responds to an unsupported ApiVersions version in version 0, with UNSUPPORTED_VERSION and the
+     * supported APIs (KIP-511).
+     */
     private void answerUnknownApiVersions(ByteBuf frame) {
         short key = frame.readShort();
         short version = frame.readShort();
         RequestHeader asVersion0 = new RequestHeader(key, (short) 0, frame.readInt(), "");
-        LOG.debug("ApiVersions v{} from {} is answered as v0", version, connection.remote());
+        LOG.debug(
+                "Unsupported ApiVersions v{} from {}; responding with v0",
+                version,
+                connection.remote());
         Request<ApiMessage> request =
                 new Request<>(
                         this,
@@ -377,7 +399,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         request.respond(apis.unsupportedVersion());
     }
 
-    /** Who the client is has become known, or is another name now. */
+    /** Reports the client id and principal to the kernel after either has changed. */
     void identified() {
         RequestHeader header = lastHeader;
         connection.identified(header == null ? "" : header.clientId(), identity.principalIfKnown());
@@ -431,7 +453,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Writes bytes that are no response of an API. Takes them. */
+    /** Writes bytes without a response header, and takes ownership of them. */
     void writeRaw(ByteBuf bytes) {
         traffic.sentBytes().add(bytes.readableBytes());
         connection.channel().writeAndFlush(bytes);
@@ -463,11 +485,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         ctx.fireChannelWritabilityChanged();
     }
 
-    /** Nothing came or went for long: a client that is alive asks for metadata more often. */
+    /**
+     * Closes an idle connection. A live client refreshes its metadata more often than the idle
+     * timeout.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof IdleStateEvent && stalls == 0 && !frameMemory.isWaiting() && idle()) {
-            closing("it was idle");
+            closing("the connection was idle for longer than connections.max.idle.ms");
             ctx.close();
         } else {
             ctx.fireUserEventTriggered(event);
@@ -476,7 +501,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        closing("the client ended it");
+        closing("the client closed the connection");
         closed = true;
         identity.forgetExpiry();
         throttle.close();
@@ -495,12 +520,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             closing(cause.toString());
             ctx.close();
         } else {
-            LOG.error("kafka connection from {} failed", connection.remote(), cause);
+            LOG.error(
+                    "Unexpected error on the Kafka connection from {}; closing it",
+                    connection.remote(),
+                    cause);
             ctx.close();
         }
     }
 
-    /** Whether it has ended: nothing can be answered any more. Event loop. */
+    /**
+     * Returns true if the connection is closed, so no response can be sent. Call on the event loop.
+     */
     public boolean closed() {
         return closed;
     }

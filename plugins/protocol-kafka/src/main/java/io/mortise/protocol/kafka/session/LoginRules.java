@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 
-/** How the clients of a started plugin log in. Immutable. */
+/** The authentication settings of the plugin. Immutable. */
 public final class LoginRules {
     private static final String MAX_REAUTH = "connections.max.reauth.ms";
     private static final String MAPPING_RULES = "ssl.principal.mapping.rules";
@@ -28,14 +28,14 @@ public final class LoginRules {
     /**
      * Reads the plugin's settings.
      *
-     * @throws RefusedException one of them is wrong
+     * @throws RefusedException if a setting is invalid
      */
     public LoginRules(ProtocolContext context) {
         this.security = context.broker().security();
         this.mechanisms = new SaslMechanisms(security, context.random());
         long reauth = context.config().integer(MAX_REAUTH);
         if (reauth < 0) {
-            throw invalid(MAX_REAUTH + " is " + reauth + "; allowed are 0 (never) and more");
+            throw invalid(MAX_REAUTH + " is " + reauth + "; it must be 0 (never) or greater");
         }
         this.maxSessionMillis = reauth == 0 ? Admission.UNLIMITED : reauth;
         try {
@@ -57,13 +57,13 @@ public final class LoginRules {
         return mechanisms;
     }
 
-    /** A login by SASL, cut to the longest session. */
+    /** Limits the lifetime of a SASL login to {@code connections.max.reauth.ms}. */
     Admission limited(Admission admission) {
         return new Admission(
                 admission.principal(), Math.min(admission.lifeMillis(), maxSessionMillis));
     }
 
-    /** The user that a certificate names; null if no mapping rule matches its subject. */
+    /** Returns the user name for a certificate, or null if no mapping rule matches its subject. */
     @Nullable String user(X509Certificate certificate) {
         try {
             return subjects.getName(certificate.getSubjectX500Principal().getName());

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * One request being answered. Its message may hold views of the frame, which lives until the answer
- * or {@link #releaseFrame}. Answers of one connection leave in the order of its requests, whatever
- * order they are given in.
+ * A request that is being handled. Its message may hold views of the frame, which is retained until
+ * the response or {@link #releaseFrame}. A connection sends responses in request order, regardless
+ * of the order in which they complete.
  */
 public final class Request<Q extends ApiMessage> {
     private static final Logger LOG = LoggerFactory.getLogger(Request.class);
@@ -46,33 +46,36 @@ public final class Request<Q extends ApiMessage> {
         this.frameBytes = frame.capacity();
     }
 
-    /** Who asks. */
+    /** Returns the connection on which the request arrived. */
     public KafkaConnection connection() {
         return connection;
     }
 
-    /** Key, version, client id. */
+    /** Returns the request header. */
     public RequestHeader header() {
         return header;
     }
 
-    /** The client as spans name it. */
+    /** Returns the client's identity for tracing spans. */
     public Tracing.Peer peer() {
         Identity who = connection.identity();
         return new Tracing.Peer("kafka", who.principal().tenant(), header.clientId(), who.host());
     }
 
-    /** Version of request and response. */
+    /** Returns the API version of the request and its response. */
     public short version() {
         return header.apiVersion();
     }
 
-    /** What is asked. */
+    /** Returns the decoded request body. */
     public Q message() {
         return message;
     }
 
-    /** Answers, from any thread, once. Takes record slices within. */
+    /**
+     * Sends the response and takes ownership of the record slices in it. Must be called once, from
+     * any thread.
+     */
     public void respond(ApiMessage body) {
         Function<ApiMessage, CompletionStage<Void>> first = beforeAnswer;
         if (first == null) {
@@ -83,8 +86,8 @@ public final class Request<Q extends ApiMessage> {
     }
 
     /**
-     * Has the answer wait for something that is done with it. Event loop, before the request is
-     * handled.
+     * Sets an action that receives the response and must complete before it is sent. Call on the
+     * event loop before the request is handled.
      */
     public void beforeAnswer(Function<ApiMessage, CompletionStage<Void>> action) {
         beforeAnswer = action;
@@ -98,25 +101,36 @@ public final class Request<Q extends ApiMessage> {
         }
     }
 
-    /** Behind a request that cannot be answered, all later ones would wait for ever. */
+    /**
+     * Encodes the response, or closes the connection if that fails, because all later responses
+     * would be blocked forever.
+     */
     private void encodeOrEnd(ApiMessage body) {
         try {
             encode(body);
         } catch (RuntimeException e) {
-            // The client's own doing: a message that quotes a name of 32 KB fits no string.
+            // Do not log a failure that the client caused: an error message that quotes a 32 KB
+            // name exceeds the maximum string length.
             if (!String.valueOf(e.getMessage()).endsWith("too long to be serialized")) {
-                LOG.error("kafka request cannot be answered: {}", header, e);
+                LOG.error(
+                        "Cannot encode or send the response to Kafka request {}; closing the "
+                                + "connection",
+                        header,
+                        e);
             }
             connection.fail(api + " cannot be answered: " + e.getMessage());
         }
     }
 
-    /** Answers nothing, as produce with acks=0 wants. Event loop. */
+    /**
+     * Completes the request without a response, as Produce with acks=0 requires. Call on the event
+     * loop.
+     */
     public void respondNothing() {
         answer(null);
     }
 
-    /** The message's views are not needed any more. Event loop. */
+    /** Releases the frame, which invalidates the message's views of it. Call on the event loop. */
     public void releaseFrame() {
         ByteBuf held = frame;
         frame = null;
@@ -125,12 +139,14 @@ public final class Request<Q extends ApiMessage> {
         }
     }
 
-    /** What to do when the connection ends before the answer. Event loop. */
+    /**
+     * Sets the action to run if the connection closes before the response. Call on the event loop.
+     */
     public void onCancel(@Nullable Runnable action) {
         cancellation = action;
     }
 
-    /** Its client has quotas. */
+    /** Applies the client's quotas to the response. */
     void throttleBy(Throttle quotas) {
         throttle = quotas;
     }
@@ -189,7 +205,7 @@ public final class Request<Q extends ApiMessage> {
         return taken;
     }
 
-    /** The connection is gone. */
+    /** Cancels the request and releases its buffers because the connection has closed. */
     void cancel() {
         Runnable action = cancellation;
         cancellation = null;

@@ -5,12 +5,12 @@ package io.mortise.protocol.kafka.session;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Answers the requests of one API. */
+/** Handles the requests of one API. */
 @FunctionalInterface
 public interface RequestHandler<Q extends ApiMessage> {
     /**
-     * Called on the connection's event loop; never blocks. Answers by {@link Request#respond}, now
-     * or later. What it throws is a bug and ends the connection.
+     * Handles a request on the connection's event loop, without blocking. Responds with {@link
+     * Request#respond}, immediately or later. An exception is a bug and closes the connection.
      */
     void handle(Request<Q> request);
 }

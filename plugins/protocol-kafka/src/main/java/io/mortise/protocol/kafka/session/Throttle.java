@@ -23,15 +23,21 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds one connection to its quotas (KIP-219): the request that exceeds one is served, its answer
- * says for how long the client has to pause, and no further request is started until then. Without
- * a quota a request costs one volatile read. Event loop.
+ * Enforces the quotas of one connection (KIP-219). A request that exceeds a quota is served, its
+ * response carries the throttle time, and no further request starts until that time has passed.
+ * Without a quota, a request costs one volatile read. Confined to the event loop.
  */
 final class Throttle {
-    /** As in Kafka, so that one long pause of the JVM mutes nobody for minutes. */
+    /**
+     * The maximum throttle time for the request time quota. As in Kafka, it prevents a long JVM
+     * pause from throttling a client for minutes.
+     */
     private static final long MAX_PAUSE_FOR_TIME_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A muted connection does not notice that its client has gone. The debt stays. */
+    /**
+     * The maximum throttle time, because a paused connection does not notice a disconnect. Any
+     * remaining debt is kept.
+     */
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final ClientQuotas quotas;
@@ -57,7 +63,7 @@ final class Throttle {
         this.connection = connection;
     }
 
-    /** Has a request handled, and counts what it costs. */
+    /** Passes a request to its handler and charges it to the client's quotas. */
     void handle(ApiTable.Entry entry, Request<ApiMessage> request) {
         if (entry.api().precedesLogin() || !applies(request.header().clientId())) {
             entry.handler().handle(request);
@@ -93,7 +99,10 @@ final class Throttle {
         time = quotas.allowance(QuotaKind.REQUEST_PERCENTAGE, principal, clientId);
     }
 
-    /** A fetch gets a second's worth, and always one batch: short pauses instead of a long one. */
+    /**
+     * Limits a fetch to one second of quota, but at least one batch, so that the client has short
+     * pauses instead of one long pause.
+     */
     private static void shorten(ApiMessage request, int bytes) {
         if (request instanceof FetchRequestData it) {
             it.setMaxBytes(Math.min(it.maxBytes(), bytes))
@@ -104,7 +113,7 @@ final class Throttle {
         }
     }
 
-    /** Counts an answer that is about to be encoded, and puts into it how long the pause lasts. */
+    /** Charges a response to the quotas and sets its throttle time, before it is encoded. */
     void answering(ApiMessage response, short apiVersion) {
         if (fetched != null
                 && (response instanceof FetchResponseData
@@ -149,7 +158,7 @@ final class Throttle {
         unmuting = connection.loop().schedule(this::unmute, pause, TimeUnit.NANOSECONDS);
     }
 
-    /** A pause ends with the quota that it was for. */
+    /** Recomputes the pause after a quota change, so that removing a quota ends it. */
     private void reconsider() {
         if (unmuting != null) {
             close();
@@ -165,7 +174,7 @@ final class Throttle {
         connection.resume();
     }
 
-    /** Forgets the pause, without reading on. */
+    /** Cancels the pause timer without resuming the connection. */
     void close() {
         if (unmuting != null) {
             unmuting.cancel(false);

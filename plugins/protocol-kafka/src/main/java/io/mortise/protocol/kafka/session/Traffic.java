@@ -6,14 +6,14 @@ import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 
 /**
- * What goes through the plugin, added once for each request, response or batch. Any thread.
+ * The plugin's traffic counters, updated once per request, response or batch. Thread-safe.
  *
- * @param publishes records of the batches that were taken
- * @param deliveries offsets that fetches were answered with; batches are not opened to count their
- *     records, since they go from the file to the socket
- * @param receivedBytes of requests
- * @param sentBytes of responses
- * @param throttled pauses of connections that have exceeded a quota
+ * @param publishes the records in accepted batches
+ * @param deliveries the offsets returned by fetches; records are not counted, because batches are
+ *     sent from file to socket without being read
+ * @param receivedBytes the bytes of requests
+ * @param sentBytes the bytes of responses
+ * @param throttled the pauses of connections that exceeded a quota
  */
 public record Traffic(
         Counter publishes,
@@ -24,7 +24,7 @@ public record Traffic(
     /** Registers the counters. */
     public static Traffic in(Metrics metrics) {
         return new Traffic(
-                metrics.counter("mortise_kafka_publishes_total", "Records taken from producers"),
+                metrics.counter("mortise_kafka_publishes_total", "Records accepted from producers"),
                 metrics.counter("mortise_kafka_deliveries_total", "Offsets sent to consumers"),
                 metrics.counter("mortise_kafka_received_bytes_total", "Bytes read from clients"),
                 metrics.counter("mortise_kafka_sent_bytes_total", "Bytes written to clients"),

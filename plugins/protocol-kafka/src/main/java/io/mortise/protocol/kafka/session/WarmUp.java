@@ -27,9 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Loads what the first clients need, aside, when the first of them comes: some hundred classes of
- * Kafka's messages and errors, which would hold an event loop for a fifth of a second. Without
- * Kafka clients nothing is loaded.
+ * Loads Kafka's message and error classes in the background when the first client connects. Loading
+ * these hundreds of classes would block an event loop for about 200 ms. Nothing is loaded if no
+ * Kafka client connects.
  */
 public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -47,12 +47,12 @@ public final class WarmUp {
     private final AtomicBoolean begun = new AtomicBoolean();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    /** Does nothing yet. */
+    /** Creates the warm-up without starting it. */
     public WarmUp(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
-    /** Lets the connection wait until everything is loaded. Event loop. */
+    /** Pauses the connection until the classes are loaded. Call on the event loop. */
     public void await(KafkaConnection connection) {
         if (done.isDone()) {
             return;
@@ -72,7 +72,9 @@ public final class WarmUp {
             }
             Errors.forCode(Errors.NONE.code());
         } catch (RuntimeException e) {
-            LOG.error("loading Kafka's messages failed", e);
+            LOG.error(
+                    "Cannot preload Kafka's message classes; they will be loaded on first " + "use",
+                    e);
         } finally {
             done.complete(null);
         }

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * The state of one connection: which request is being answered, in which order answers leave, who
- * the client is.
+ * The state of one connection: its pending requests, the order of responses and the client's
+ * identity.
  */
 @NullMarked
 package io.mortise.protocol.kafka.session;

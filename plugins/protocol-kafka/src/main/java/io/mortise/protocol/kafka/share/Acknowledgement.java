@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What a member says of a range of offsets.
+ * A member's acknowledgement of a range of offsets.
  *
- * @param last inclusive
- * @param types one for all of them, or one for each
+ * @param last the last offset, inclusive
+ * @param types one acknowledge type for the whole range, or one per offset
  */
 public record Acknowledgement(long first, long last, List<Byte> types) {
-    /** There was no record at that offset. */
+    /** The acknowledge type for an offset that has no record. */
     static final byte GAP = 0;
 
     static final byte ACCEPT = 1;
@@ -26,23 +26,24 @@ public record Acknowledgement(long first, long last, List<Byte> types) {
     }
 
     /**
-     * What is wrong with those of one partition, or null.
+     * Validates the acknowledgements of one partition and returns the error message, or null if
+     * they are valid.
      *
-     * @param renewing whether the request says that it renews locks
+     * @param renewing whether the request is marked as renewing locks
      */
     static @Nullable String fault(List<Acknowledgement> all, boolean renewing) {
         long before = -1;
         for (Acknowledgement each : all) {
             if (each.first <= before || each.last < each.first) {
-                return "the ranges of offsets do not rise";
+                return "the acknowledged offset ranges must be ascending and must not overlap";
             }
             int count = each.types.size();
             if (count == 0 || count > 1 && each.last - each.first != count - 1) {
-                return "a range has one acknowledge type, or one for each offset";
+                return "an offset range must have one acknowledge type, or one for each offset";
             }
             for (byte type : each.types) {
                 if (type < GAP || type > (renewing ? RENEW : REJECT)) {
-                    return "acknowledge type " + type + " is not possible in this request";
+                    return "acknowledge type " + type + " is not allowed in this request";
                 }
             }
             before = each.last;

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * acquired records and no others.
  */
 final class AcquiredBatches {
-    /** Length, attributes, timestamp and offset of a record take no more. */
+    /** The maximum encoded size of a record's length, attributes, timestamp and offset. */
     static final int MAX_RECORD_OVERHEAD = 21;
 
     private final boolean logAppendTime;
@@ -30,7 +30,7 @@ final class AcquiredBatches {
     private ByteBuffer out = ByteBuffer.allocate(0);
     private long lastOffset = -1;
 
-    // Of the batch that is being written.
+    // State of the batch that is being written.
     private int start;
     private int count;
     private long baseOffset;
@@ -38,19 +38,22 @@ final class AcquiredBatches {
     private long maxTimestamp;
 
     /**
-     * @param logAppendTime whether the topic's timestamps are the broker's; then a batch has one
+     * Creates an empty set of batches.
+     *
+     * @param logAppendTime whether the topic uses LogAppendTime, in which case all records of a
+     *     batch have the same timestamp
      */
     AcquiredBatches(boolean logAppendTime) {
         this.logAppendTime = logAppendTime;
     }
 
-    /** The offset of the last record. */
+    /** Returns the offset of the last record. */
     long lastOffset() {
         return lastOffset;
     }
 
     /**
-     * Adds a record behind the last one.
+     * Appends a record.
      *
      * @param fields see {@link QueueDelivery#recordFields}
      */
@@ -137,7 +140,7 @@ final class AcquiredBatches {
         count = 0;
     }
 
-    /** Hands the records over; nothing is added afterwards. */
+    /** Sets the batches and acquired ranges in the response. No record may be added afterwards. */
     void answer(PartitionData answer) {
         answer.setRecords(build()).setAcquiredRecords(ranges);
     }

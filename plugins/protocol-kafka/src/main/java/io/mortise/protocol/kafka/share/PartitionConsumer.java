@@ -24,15 +24,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * One member as a consumer of its group's queue in one partition. It takes records only while a
- * {@link ShareFetch} has room for them; what comes at another time goes back uncounted. Event loop.
+ * Consumes the group's queue for one partition on behalf of one member. It accepts records only
+ * while a {@link ShareFetch} has room for them; others return to the queue without increasing their
+ * delivery count. Confined to the event loop.
  */
 final class PartitionConsumer implements QueueListener {
     static final ApiError NOT_ACQUIRED =
             new ApiError(
                     Errors.INVALID_RECORD_STATE,
-                    "the member does not have all of these records: a lock has expired, or they are"
-                            + " settled");
+                    "the member does not hold all of these records: a lock has expired, or "
+                            + "they are already acknowledged");
 
     private final Partition log;
     private final TopicQueue queue;
@@ -41,18 +42,21 @@ final class PartitionConsumer implements QueueListener {
     private @Nullable Refusal closed;
     private int prefetch;
 
-    /** How many locks expired while their acknowledgement was on its way. */
+    /** The number of locks that expired while their acknowledgement was in flight. */
     private long lateAcknowledgements;
 
-    /** How many expired otherwise: a renewal that was on its way then came too late. */
+    /**
+     * The number of locks that expired before an acknowledgement. A renewal in flight at that time
+     * was too late.
+     */
     private long expiredLocks;
 
-    /** Whether it has turned down a record since the last fetch began. */
+    /** True if this consumer has declined a record since the last fetch began. */
     private boolean refused;
 
     private boolean crowdedOut;
 
-    // Of the fetch under way.
+    // State of the current fetch.
     private @Nullable ShareFetch fetch;
     private @Nullable AcquiredBatches acquired;
     private boolean expectsMore;
@@ -67,7 +71,7 @@ final class PartitionConsumer implements QueueListener {
         return log.topic();
     }
 
-    /** Whether its queue is gone. */
+    /** Returns true if the queue has closed this consumer. */
     boolean ended() {
         return closed != null;
     }
@@ -82,7 +86,10 @@ final class PartitionConsumer implements QueueListener {
 
     // Fetching.
 
-    /** Takes records for a fetch, so many to begin with. */
+    /**
+     * Starts accepting records for a fetch, with an initial prefetch of {@code records} more
+     * records.
+     */
     void begin(ShareFetch begun, int records) {
         fetch = begun;
         expectsMore = refused;
@@ -112,7 +119,8 @@ final class PartitionConsumer implements QueueListener {
         ByteBuf fields = Objects.requireNonNull(delivery.recordFields());
         AcquiredBatches batches = acquired;
         crowdedOut = batches == null && current.tooLargeFor(delivery);
-        // Offsets rise within a response: what somebody gave back meanwhile is for the next one.
+        // Offsets must ascend within a response; a record released in the meantime waits for the
+        // next one.
         boolean fits =
                 batches == null ? current.mayRead(topic()) : record.offset() > batches.lastOffset();
         if (!fits
@@ -143,7 +151,7 @@ final class PartitionConsumer implements QueueListener {
         }
         expectsMore = acquired != null && acquired.lastOffset() + 1 < log.highWatermark();
         if (locks.size() >= prefetch) {
-            prefetch(locks.size() + current.room()); // other partitions may not use their part
+            prefetch(locks.size() + current.room()); // other partitions may not use their share
         }
         current.progressed();
     }
@@ -156,16 +164,16 @@ final class PartitionConsumer implements QueueListener {
         return crowdedOut;
     }
 
-    /** Whether records are likely to be on their way. */
+    /** Returns true if more records are likely to arrive soon. */
     boolean expectsMore() {
         return expectsMore;
     }
 
     /**
-     * Ends its part in a fetch. An idle partition keeps its prefetch, so that it costs the next
-     * fetch nothing.
+     * Stops accepting records for the fetch. An idle partition keeps its prefetch, so that it adds
+     * no cost to the next fetch.
      *
-     * @return what it took, or null
+     * @return the acquired records, or null if there are none
      */
     @Nullable AcquiredBatches end() {
         AcquiredBatches batches = acquired;
@@ -179,7 +187,10 @@ final class PartitionConsumer implements QueueListener {
 
     // Acknowledging.
 
-    /** Settles all of these records or none; completes on the loop once that is durable. */
+    /**
+     * Applies all acknowledgements or none. The stage completes on the event loop when they are
+     * durable.
+     */
     CompletionStage<ApiError> acknowledge(List<Acknowledgement> all, ShareSettings settings) {
         for (Acknowledgement each : all) {
             if (locks.find(each.first(), each.last()) < 0) {
@@ -245,7 +256,7 @@ final class PartitionConsumer implements QueueListener {
         closed = reason;
     }
 
-    /** Gives back what it has. */
+    /** Closes the consumer and releases its records to the queue. */
     void close() {
         consumer.close();
     }

@@ -4,5 +4,5 @@ package io.mortise.protocol.kafka.share;
 
 import org.apache.kafka.common.Uuid;
 
-/** A partition as share requests name it. */
+/** A partition, identified by topic id and index as in share requests. */
 public record PartitionId(Uuid topicId, int index) {}

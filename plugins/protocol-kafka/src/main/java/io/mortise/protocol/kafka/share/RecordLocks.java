@@ -4,9 +4,12 @@ package io.mortise.protocol.kafka.share;
 
 import java.util.Arrays;
 
-/** The records of one partition that a member has: their tags, in order of offsets. */
+/**
+ * The offsets and delivery tags of the records that a member holds in one partition, sorted by
+ * offset.
+ */
 final class RecordLocks {
-    /** No delivery has this tag. */
+    /** Marks a released entry. No delivery has this tag. */
     private static final long RELEASED = -1;
 
     private static final int FEW = 16;
@@ -19,7 +22,7 @@ final class RecordLocks {
         return size;
     }
 
-    /** Adds a record that it does not have. */
+    /** Adds a record, which must not be present yet. */
     void add(long offset, long tag) {
         if (size == offsets.length) {
             offsets = Arrays.copyOf(offsets, Math.max(FEW, 2 * size));
@@ -35,7 +38,10 @@ final class RecordLocks {
         size++;
     }
 
-    /** Where a range begins if it has every offset of it, the last included; otherwise -1. */
+    /**
+     * Returns the index of {@code first} if all offsets up to and including {@code last} are
+     * present, otherwise -1.
+     */
     int find(long first, long last) {
         int from = Arrays.binarySearch(offsets, 0, size, first);
         boolean whole =
@@ -49,12 +55,12 @@ final class RecordLocks {
         return tags[at];
     }
 
-    /** Marks one for {@link #sweep}; places stay as they are until then. */
+    /** Marks an entry for removal by {@link #sweep}. Indexes do not change until then. */
     void release(int at) {
         tags[at] = RELEASED;
     }
 
-    /** Removes what was released. */
+    /** Removes the released entries. */
     void sweep() {
         int kept = 0;
         for (int at = 0; at < size; at++) {
@@ -66,7 +72,7 @@ final class RecordLocks {
         size = kept;
     }
 
-    /** Removes the record of a tag; whether it had one. */
+    /** Removes the record with this tag, and returns true if it was present. */
     boolean remove(long tag) {
         for (int at = 0; at < size; at++) {
             if (tags[at] == tag) {

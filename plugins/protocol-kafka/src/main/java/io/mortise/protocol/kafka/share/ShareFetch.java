@@ -25,14 +25,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One ShareFetch request while it gathers records. It is answered when its acknowledgements are
- * durable and it has enough, or has waited for long enough. Event loop.
+ * A ShareFetch request that is collecting records. It responds when its acknowledgements are
+ * durable and it either has enough records or has reached its wait time. Confined to the event
+ * loop.
  */
 final class ShareFetch {
     private static final int MAX_BYTES = 32 << 20;
     private static final int MAX_RECORDS = 1 << 20;
 
-    /** For how long an answer waits for records that are on their way from a queue. */
+    /** How long a response waits for further records that a queue is about to deliver. */
     private static final long LINGER_MILLIS = 2;
 
     /**
@@ -70,17 +71,17 @@ final class ShareFetch {
         this.maxBytes = Math.min(request.message().maxBytes(), Math.clamp(room, 1, MAX_BYTES));
     }
 
-    /** Whether the request asks for records at all. */
+    /** Returns true if the request asks for any records. */
     boolean wantsRecords() {
         return maxRecords > 0 && maxBytes > 0;
     }
 
-    /** Reads a partition, once it {@linkplain #start starts}. */
+    /** Adds a partition to read when the fetch {@linkplain #start starts}. */
     void add(PartitionId partition, PartitionConsumer consumer) {
         consumers.put(partition, consumer);
     }
 
-    /** Says why a partition cannot be read. */
+    /** Sets the error of a partition that cannot be read. */
     void fail(PartitionId partition, Errors error) {
         answer(partition).setErrorCode(error.code()).setErrorMessage(error.message());
     }
@@ -95,9 +96,10 @@ final class ShareFetch {
     }
 
     /**
-     * Gathers records, and answers.
+     * Collects records and then responds.
      *
-     * @param acknowledged completes on the loop
+     * @param acknowledged the results of the request's acknowledgements; completes on the event
+     *     loop
      */
     void start(CompletionStage<Map<PartitionId, ApiError>> acknowledged) {
         long maxWaitMillis = scope.settings().lockMillis() / 2;
@@ -110,7 +112,7 @@ final class ShareFetch {
         if (consumers.isEmpty() && answers.isEmpty()) {
             gathered.complete(null);
         } else {
-            // Also where all partitions fail: clients ask again at once.
+            // Wait even if all partitions failed, because clients retry immediately.
             wake(Math.min(request.message().maxWaitMs(), maxWaitMillis));
         }
         consumers
@@ -130,7 +132,10 @@ final class ShareFetch {
                         .schedule(() -> gathered.complete(null), millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Rights may have changed while it waited. */
+    /**
+     * Returns true if the client may still read the topic. Permissions can change while the fetch
+     * waits.
+     */
     boolean mayRead(Topic topic) {
         return scope.mayRead().test(topic);
     }
@@ -148,7 +153,10 @@ final class ShareFetch {
         return scope.settings().maxRecords(maxRecords, delivery.returns());
     }
 
-    /** Counts a record in, if there is room; there is always room for the first. */
+    /**
+     * Counts a record towards the response limits, or returns false if it does not fit. The first
+     * record always fits.
+     */
     boolean admit(QueueDelivery delivery, int size) {
         if (full || tooLargeFor(delivery) || records > 0 && bytes + size > maxBytes) {
             full = true;
@@ -169,12 +177,12 @@ final class ShareFetch {
         return true;
     }
 
-    /** How many more records it takes. */
+    /** Returns the number of additional records that the response can take. */
     int room() {
         return full ? 0 : recordLimit - records;
     }
 
-    /** A partition has brought records. */
+    /** Called when a partition has delivered records. */
     void progressed() {
         if (!full && bytes < Math.max(1, request.message().minBytes())) {
             return;
@@ -187,7 +195,7 @@ final class ShareFetch {
         }
     }
 
-    /** Takes no more records; it is answered with what it has. */
+    /** Stops collecting records, so that the response contains those acquired so far. */
     void end() {
         if (ended) {
             return;
@@ -226,7 +234,7 @@ final class ShareFetch {
                     }
                     topic.partitions().add(answer);
                 });
-        answers.clear(); // its session may keep it for long
+        answers.clear(); // the session may retain this fetch for a long time
         request.connection().traffic().deliveries().add(records);
         request.respond(response);
     }

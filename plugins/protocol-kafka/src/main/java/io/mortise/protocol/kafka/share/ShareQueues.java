@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The queues of one tenant's share groups. Any thread. Stages complete on the broker's own threads,
- * or fail there with a {@link RefusedException}.
+ * Manages the queues of one tenant's share groups. Thread-safe. Stages complete on the broker's
+ * threads, or fail there with a {@link RefusedException}.
  */
 public final class ShareQueues {
     private static final Executor DIRECT = Runnable::run;
@@ -86,7 +86,7 @@ public final class ShareQueues {
     }
 
     private static String name(String group, PartitionId partition) {
-        // A group's id may have a NUL, a queue's name may not.
+        // A group id may contain NUL, but a queue name may not.
         String spelled =
                 group.indexOf(0) < 0
                         ? "/" + group
@@ -99,24 +99,24 @@ public final class ShareQueues {
     private TopicQueues queues() {
         TopicQueues queues = context.queues().topicQueues();
         if (queues == null || !queues.ready()) {
-            throw new RefusedException(Reason.NOT_READY, "queues are not open");
+            throw new RefusedException(Reason.NOT_READY, "the broker's queues are not open yet");
         }
         return queues;
     }
 
-    /** Runs a step that may be refused at once. */
+    /** Runs a step, converting a synchronous exception into a failed stage. */
     private static <T> CompletionStage<T> attempt(Supplier<CompletionStage<T>> step) {
         return CompletableFuture.completedFuture(step).thenCompose(Supplier::get);
     }
 
-    /** The queue of a group in a partition; null if the group has not begun there. */
+    /** Returns the group's queue for a partition, or null if it has not been initialized. */
     @Nullable TopicQueue find(String group, PartitionId partition) {
         TopicQueues queues = context.queues().topicQueues();
         return queues == null ? null : queues.find(tenant, name(group, partition));
     }
 
     /**
-     * Has a group begin in a partition, unless it has.
+     * Initializes the group's queue for a partition, unless it exists.
      *
      * @param offset as for {@link TopicQueue#seek}
      */
@@ -146,7 +146,7 @@ public final class ShareQueues {
                 });
     }
 
-    /** Has a group begin anew at an offset, whatever it has acknowledged. */
+    /** Restarts the group at an offset in a partition, discarding its acknowledgements. */
     public CompletionStage<Void> reset(
             String group, PartitionId partition, long offset, ShareSettings settings) {
         return declare(group, partition, offset, settings)
@@ -157,7 +157,7 @@ public final class ShareQueues {
                         });
     }
 
-    /** Forgets how far a group is in a partition, if it has begun there. */
+    /** Deletes the group's queue for a partition, if it exists. */
     public CompletionStage<?> delete(String group, PartitionId partition) {
         return attempt(
                 () -> {
@@ -168,7 +168,7 @@ public final class ShareQueues {
                 });
     }
 
-    /** How far a group is in a partition; empty if it has not begun there. */
+    /** Returns the group's position in a partition, or empty if it has no queue there. */
     public CompletionStage<Optional<TopicQueue.Position>> position(
             String group, PartitionId partition) {
         return attempt(
@@ -181,14 +181,15 @@ public final class ShareQueues {
     }
 
     /**
-     * The first offset whose record has that timestamp or a later one; {@link TopicQueue#LATEST} if
-     * none has.
+     * Returns the first offset whose timestamp is at or after the given one, or {@link
+     * TopicQueue#LATEST} if there is none.
      */
     public CompletionStage<Long> offsetAt(PartitionId partition, long timestampMillis) {
         Partition log = log(partition);
         if (log == null) {
             return CompletableFuture.failedFuture(
-                    new RefusedException(Reason.NOT_READY, "the partition is not led here"));
+                    new RefusedException(
+                            Reason.NOT_READY, "this node is not the leader of the partition"));
         }
         CompletableFuture<Long> found = new CompletableFuture<>();
         log.offsetForTimestamp(
@@ -204,14 +205,14 @@ public final class ShareQueues {
         return found;
     }
 
-    /** The log of a partition, or null if it is not led here. */
+    /** Returns the partition, or null if this node does not lead it. */
     public @Nullable Partition log(PartitionId partition) {
         return log(
                 context.broker().topics().find(TopicIds.mortise(partition.topicId())),
                 partition.index());
     }
 
-    /** The same by the topic's name. */
+    /** Returns the partition by topic name, or null if this node does not lead it. */
     public @Nullable Partition log(TopicPartition partition) {
         return log(
                 context.broker().topics().find(tenant, partition.topic()), partition.partition());

@@ -12,11 +12,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What one share request is served with.
+ * The context for handling one share request.
  *
- * @param settings of its group, as they are now
- * @param topics finds a topic that the client may know of; null for any other id
- * @param mayRead whether the client may read a topic
+ * @param settings the current settings of the group
+ * @param topics returns the topic with an id if it is visible to the client, otherwise null
+ * @param mayRead tests whether the client may read a topic
  */
 public record ShareScope(
         ShareQueues queues,

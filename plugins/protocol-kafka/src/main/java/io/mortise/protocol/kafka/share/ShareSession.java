@@ -23,15 +23,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** One member's partitions and the records that it has of them. Event loop. */
+/**
+ * The share session of one member: the partitions it fetches and the records it holds. Confined to
+ * the event loop.
+ */
 public final class ShareSession {
     private final String group;
     private final Executor loop;
 
-    /** Those that it fetches. */
+    /** The partitions that the member fetches. */
     private final Set<PartitionId> fetched = new LinkedHashSet<>();
 
-    /** Also of partitions that it fetches no more but has records of. */
+    /**
+     * The consumers, including those of partitions that the member no longer fetches but still
+     * holds records of.
+     */
     private final Map<PartitionId, PartitionConsumer> consumers = new HashMap<>();
 
     private @Nullable ShareFetch fetch;
@@ -42,13 +48,13 @@ public final class ShareSession {
         this.loop = loop;
     }
 
-    /** Begins again, without partitions; the member keeps its records. */
+    /** Restarts the session without partitions. The member keeps its acquired records. */
     void restart() {
         fetched.clear();
         epoch = 1;
     }
 
-    /** Goes on to the next epoch if {@code asked} is the present one. */
+    /** Advances the epoch and returns true if {@code asked} is the current epoch. */
     public boolean advance(int asked) {
         if (asked != epoch) {
             return false;
@@ -58,10 +64,11 @@ public final class ShareSession {
     }
 
     /**
-     * Settles records. A fetch that still waits is answered first.
+     * Applies acknowledgements, after ending any fetch that is still waiting.
      *
-     * @param renewing whether the request says that it renews locks
-     * @return the outcome for each partition; completes on the loop once it is durable
+     * @param renewing whether the request is marked as renewing locks
+     * @return the result for each partition; completes on the event loop when the acknowledgements
+     *     are durable
      */
     public CompletionStage<Map<PartitionId, ApiError>> acknowledge(
             Map<PartitionId, List<Acknowledgement>> asked, boolean renewing, ShareScope scope) {
@@ -105,9 +112,9 @@ public final class ShareSession {
     }
 
     /**
-     * Changes its partitions as the request says, acquires records and answers.
+     * Updates the session's partitions from the request, acquires records and responds.
      *
-     * @param acknowledged what {@link #acknowledge} returned for the same request
+     * @param acknowledged the result of {@link #acknowledge} for the same request
      */
     public void fetch(
             Request<ShareFetchRequestData> request,
@@ -120,7 +127,7 @@ public final class ShareSession {
                 && request.message().shareSessionEpoch() != ShareSessions.LAST_EPOCH) {
             fetched.forEach(partition -> join(next, partition, scope));
         }
-        fetched.removeIf(partition -> !exists(partition, scope)); // told once
+        fetched.removeIf(partition -> !exists(partition, scope)); // the error is reported only once
         next.start(acknowledged);
         acknowledged.thenRun(this::closeUnused);
     }
@@ -156,7 +163,10 @@ public final class ShareSession {
         }
     }
 
-    /** Null while the group has not begun in the partition, or it is not led here. */
+    /**
+     * Returns the partition's consumer, or null if the group has no queue there or this node does
+     * not lead the partition.
+     */
     private @Nullable PartitionConsumer consumer(PartitionId partition, ShareScope scope) {
         PartitionConsumer known = consumers.get(partition);
         if (known != null && !known.ended()) {
@@ -197,7 +207,7 @@ public final class ShareSession {
         }
     }
 
-    /** Releases what the member has. */
+    /** Closes the session and releases the member's records. */
     void close() {
         endFetch();
         consumers.values().forEach(PartitionConsumer::close);

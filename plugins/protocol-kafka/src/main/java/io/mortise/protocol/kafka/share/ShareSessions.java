@@ -21,7 +21,7 @@ public final class ShareSessions {
     /** The epoch of a request that begins a session. */
     public static final int FIRST_EPOCH = 0;
 
-    /** The epoch of a request that ends one. */
+    /** The epoch of a request that closes a session. */
     public static final int LAST_EPOCH = -1;
 
     private record Member(String group, String id) {}
@@ -32,13 +32,15 @@ public final class ShareSessions {
     private final int most;
 
     /**
-     * @param most how many there may be
+     * Creates an empty set of sessions.
+     *
+     * @param most the maximum number of sessions
      */
     public ShareSessions(int most) {
         this.most = most;
     }
 
-    /** Begins a member's session, or begins it again; null if there are too many. */
+    /** Opens or restarts a member's session. Returns null if the session limit is reached. */
     public @Nullable ShareSession begin(KafkaConnection connection, String group, String member) {
         ShareSession session = find(connection, group, member);
         if (session == null) {
@@ -69,12 +71,14 @@ public final class ShareSessions {
         }
     }
 
-    /** A member's session, or null. */
+    /** Returns a member's session, or null. */
     public @Nullable ShareSession find(KafkaConnection connection, String group, String member) {
         return byConnection.getOrDefault(connection, Map.of()).get(new Member(group, member));
     }
 
-    /** Ends a member's session; what it still has is released once {@code settled} completes. */
+    /**
+     * Ends a member's session. Its remaining records are released when {@code settled} completes.
+     */
     public void end(
             KafkaConnection connection, String group, String member, CompletionStage<?> settled) {
         Map<Member, ShareSession> sessions = byConnection.get(connection);

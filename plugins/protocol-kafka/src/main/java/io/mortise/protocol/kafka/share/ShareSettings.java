@@ -7,11 +7,11 @@ import io.mortise.spi.queue.QueueOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configs of a share group that govern its records.
+ * The configs of a share group that control record delivery.
  *
- * @param lockMillis for how long a member has a record
- * @param deliveryLimit how often a record is delivered at most
- * @param maxLocks how many records of one partition all members may have
+ * @param lockMillis the duration of a record's acquisition lock
+ * @param deliveryLimit the maximum number of deliveries of a record
+ * @param maxLocks the maximum number of records that all members together may hold in one partition
  * @param renews whether a lock may be renewed
  * @param readsUncommitted whether records of open and aborted transactions are delivered
  * @param deadLetters null if the group has no dead-letter topic
@@ -23,7 +23,10 @@ public record ShareSettings(
         boolean renews,
         boolean readsUncommitted,
         @Nullable DeadLetterTopic deadLetters) {
-    /** The same in a queue's terms, which count returns, not deliveries. */
+    /**
+     * Converts the settings to queue options, whose limit counts redeliveries instead of
+     * deliveries.
+     */
     QueueOptions options() {
         return QueueOptions.DEFAULT
                 .withAcknowledgeWithin(lockMillis)

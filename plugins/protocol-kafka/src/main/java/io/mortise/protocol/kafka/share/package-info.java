@@ -1,9 +1,10 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Records of share groups (KIP-932) on the broker's queues: one queue for each group and partition,
- * one consumer of it for each member. The queue keeps locks, delivery counts and what is durable;
- * this package turns offsets into its tags and deliveries into record batches.
+ * Delivers the records of share groups (KIP-932) through the broker's queues, with one queue per
+ * group and partition and one queue consumer per member. The queue manages locks, delivery counts
+ * and durable state; this package converts offsets to delivery tags and deliveries to record
+ * batches.
  */
 @NullMarked
 package io.mortise.protocol.kafka.share;

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the package {@code codec.method} of methods.txt: a record for each method, and {@code
- * Methods}, which reads any of them. Runs in the build as one source file, on Maven's own JVM.
+ * Generates the package {@code codec.method} from methods.txt: a record for each method, and {@code
+ * Methods}, which decodes them. The build runs it as a single source file in Maven's JVM.
  *
- * <p>One codec that interprets the table at run time would make each method a list of boxed values,
- * with names that the compiler does not check. Tables, long strings, properties and frames are
- * written by hand: they are the part with rules. An IDE sees the records after the first {@code
+ * <p>A codec that interprets the table at run time would represent each method as a list of boxed
+ * values, with names that the compiler cannot check. Tables, long strings, properties and frames
+ * have more complex rules and are not generated. An IDE sees the records after the first {@code
  * generate-sources}.
  */
 final class GenerateMethods {
@@ -88,7 +88,7 @@ final class GenerateMethods {
         write(target, "package-info", packageInfo());
     }
 
-    /** Leaves a file alone that says the same already, so that nothing is compiled again. */
+    /** Writes a file only if its content has changed, to avoid recompilation. */
     private static void write(Path target, String name, String text) throws IOException {
         Path file = target.resolve(name + ".java");
         if (!Files.exists(file) || !Files.readString(file).equals(text)) {
@@ -230,9 +230,9 @@ final class GenerateMethods {
                 + "public sealed interface Method permits "
                 + permitted
                 + " {\n"
-                + "    /** Class id in the upper 16 bits, method id in the lower. */\n"
+                + "    /** The class id in the upper 16 bits, the method id in the lower. */\n"
                 + "    int code();\n\n"
-                + "    /** As the specification writes it: {@code queue.declare}. */\n"
+                + "    /** The name in the specification: {@code queue.declare}. */\n"
                 + "    String wireName();\n\n"
                 + "    /** Whether a content header and a body follow. */\n"
                 + "    boolean hasContent();\n\n"

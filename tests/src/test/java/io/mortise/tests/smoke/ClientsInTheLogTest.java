@@ -157,12 +157,12 @@ class ClientsInTheLogTest {
         factory.setPort(broker.port("amqp"));
         try (var log = connections()) {
             factory.newConnection().close();
-            assertThat(log.await("connection.close came")).startsWith("amqp client 'guest' at ");
+            assertThat(log.await("sent connection.close")).startsWith("amqp client 'guest' at ");
             factory.setPassword("guess");
             assertThatThrownBy(factory::newConnection).isInstanceOf(IOException.class);
             log.await("closed: login refused: ");
             sendAndAwaitTheEnd("amqp", "GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
-            log.await("closed: it speaks another protocol");
+            log.await("closed: the client sent an unsupported protocol header");
         }
     }
 

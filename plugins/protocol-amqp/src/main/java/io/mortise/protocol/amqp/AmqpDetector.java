@@ -5,7 +5,10 @@ package io.mortise.protocol.amqp;
 import io.mortise.spi.protocol.Detector;
 import io.netty.buffer.ByteBuf;
 
-/** Recognises the protocol headers of AMQP 0-9 and 0-9-1; that of AMQP 1.0 is another plugin's. */
+/**
+ * Recognises the protocol headers of AMQP 0-9 and 0-9-1. The AMQP 1.0 header is left to another
+ * plugin.
+ */
 final class AmqpDetector implements Detector {
     private static final byte[] NAME = {'A', 'M', 'Q', 'P'};
     private static final int MAJOR = 6;

@@ -44,7 +44,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The started plugin: takes connections, one set of handlers for each event loop. */
+/** The running plugin. It accepts connections and keeps one set of handlers for each event loop. */
 final class AmqpServer
         implements Protocol, ProtocolQueues, ProtocolExchanges, TopicNaming, DiskLimit {
     private final ProtocolContext context;
@@ -63,7 +63,9 @@ final class AmqpServer
     private final MetricsServer metrics;
     private volatile @Nullable Registration listener;
 
-    /** Opens the management's listener: no client is let in if that cannot be. */
+    /**
+     * Creates the server and opens the management listener. If that fails, no client is accepted.
+     */
     AmqpServer(ProtocolContext context, AmqpSettings settings) throws InterruptedException {
         this.context = context;
         this.settings = settings;
@@ -104,7 +106,7 @@ final class AmqpServer
         listener = registration;
     }
 
-    /** Takes an accepted connection, on its event loop. */
+    /** Sets up an accepted connection. Called on its event loop. */
     void accept(Connection connection) {
         LoopHandlers handlers = loops.accept(connection);
         connection.channel().pipeline().addLast(new AmqpChannelHandler(handlers, connection));
@@ -178,7 +180,8 @@ final class AmqpServer
     public void drain(long timeoutNanos) {
         AmqpException why =
                 new AmqpException(
-                        ReplyCode.CONNECTION_FORCED, "broker forced connection closure: it stops");
+                        ReplyCode.CONNECTION_FORCED,
+                        "broker forced connection closure: the broker is shutting down");
         loops.drain(
                 it -> it.loop().forEach(connection -> connection.close(why, null)),
                 context.clock(),

@@ -17,14 +17,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Looks whether a disk that keeps messages of exchanges is nearly full, so that publishers wait
- * before messages are refused. On a thread of the scheduler.
+ * Checks whether a disk that stores exchange messages is nearly full, so that publishers are
+ * blocked before messages are refused. Runs on a scheduler thread.
  */
 final class DiskAlarm implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskAlarm.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** So many periods go by between two looks while there is plenty of room. */
+    /**
+     * The number of periods that are skipped between checks while there is plenty of free space.
+     */
     private static final int SELDOM = 10;
 
     private static final long PLENTY = 16;
@@ -37,8 +39,11 @@ final class DiskAlarm implements AutoCloseable {
     private int periodsLeft;
 
     /**
-     * @param limitBytes that must be free; 0 never looks
-     * @param listener told whether there is less, at each change, and again while there is
+     * Starts the periodic check.
+     *
+     * @param limitBytes the minimum free space; 0 disables the check
+     * @param listener called with true at every check while space is low, and once with false when
+     *     it has recovered
      */
     DiskAlarm(Broker broker, Scheduler scheduler, long limitBytes, Consumer<Boolean> listener) {
         this.broker = broker;
@@ -50,7 +55,7 @@ final class DiskAlarm implements AutoCloseable {
     /** Returns the text of the broker's alarm, or null if there is room. Any thread. */
     @Nullable String shortage() {
         return low
-                ? "AMQP publishers are blocked: a disk of their messages has less than "
+                ? "AMQP publishers are blocked: a disk that stores their messages has less than "
                         + (limitBytes >> 20)
                         + " MB free (diskFreeLimitBytes of protocol-amqp). Free space, shorten"
                         + " retention or consume messages"
@@ -74,9 +79,11 @@ final class DiskAlarm implements AutoCloseable {
         if (isLow != low) {
             LOG.warn(
                     isLow
-                            ? "Publishers wait: {} bytes are free on a disk of their messages,"
-                                    + " diskFreeLimitBytes is {}"
-                            : "Publishers go on: {} bytes are free, diskFreeLimitBytes is {}",
+                            ? "Blocking AMQP publishers: only {} bytes are free on a disk that"
+                                    + " stores their messages, and diskFreeLimitBytes is {}. Free"
+                                    + " disk space, shorten retention or consume messages"
+                            : "Unblocking AMQP publishers: {} bytes are free, and"
+                                    + " diskFreeLimitBytes is {}",
                     least,
                     limitBytes);
         }

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** The broker as one {@link InnerClient} sees it, who was asked already who it is. */
+/** A view of the broker for one {@link InnerClient} whose user is already authenticated. */
 record ActingBroker(Broker broker, Principal principal) implements Broker, Security {
     @Override
     public Security security() {

@@ -5,11 +5,12 @@ package io.mortise.protocol.amqp.management;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request is answered with.
+ * The response to an HTTP request.
  *
- * @param status as HTTP's
- * @param body null: none
- * @param location of what was made, relative to the request's own path; null if that says it
+ * @param status the HTTP status code
+ * @param body the body, or null if there is none
+ * @param location the location of the created resource relative to the request path, or null if it
+ *     is the request path
  */
 public record Answer(int status, @Nullable Object body, @Nullable String location) {
     static final Answer CREATED = new Answer(201, null);
@@ -19,7 +20,7 @@ public record Answer(int status, @Nullable Object body, @Nullable String locatio
         this(status, body, null);
     }
 
-    /** A body that is no JSON. */
+    /** A response body that is not JSON. */
     record Text(String contentType, String text) {
         @Override
         public String toString() {
@@ -27,7 +28,7 @@ public record Answer(int status, @Nullable Object body, @Nullable String locatio
         }
     }
 
-    /** One with a text that is no JSON. */
+    /** Creates a response with a body that is not JSON. */
     public static Answer text(int status, String contentType, String text) {
         return new Answer(status, new Text(contentType, text));
     }
@@ -36,7 +37,7 @@ public record Answer(int status, @Nullable Object body, @Nullable String locatio
         return new Answer(200, body);
     }
 
-    /** Of a PUT: made, or changed. */
+    /** Returns the response to a PUT: 201 if it created the resource, otherwise 204. */
     static Answer put(boolean created) {
         return created ? CREATED : NO_CONTENT;
     }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
-/** All that the API serves. */
+/** Builds the routes of the management API. */
 final class Api {
     private Api() {}
 

@@ -4,7 +4,7 @@ package io.mortise.protocol.amqp.management;
 
 import org.jspecify.annotations.Nullable;
 
-/** A request that is answered with an error. It is no fault of the broker's: it has no stack. */
+/** An error response to a request. It has no stack trace because it is not a broker fault. */
 final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -12,8 +12,10 @@ final class ApiException extends RuntimeException {
     private final String error;
 
     /**
-     * @param status as HTTP's
-     * @param error RabbitMQ's word for the kind
+     * Creates an error response.
+     *
+     * @param status the HTTP status code
+     * @param error RabbitMQ's name for the kind of error
      */
     ApiException(int status, String error, @Nullable String reason) {
         super(reason, null, false, false);

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Everything below {@code /api}, for those who log in. */
+/** Serves the paths below {@code /api} to authenticated users. */
 final class ApiResponder implements Responder {
     private static final String ROOT = "/api/";
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
@@ -38,7 +38,7 @@ final class ApiResponder implements Responder {
     @Override
     public Action admit(Request request, InetSocketAddress remote, EventLoop loop) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
-        // Who was told an address with a slash at its end sends two.
+        // Clients whose base URL ends with a slash send two leading slashes.
         String path = uri.rawPath().replaceFirst("^/+", "/");
         if (request.method().equals("GET") && PAGES.contains(path)) {
             return _ ->
@@ -54,7 +54,7 @@ final class ApiResponder implements Responder {
         return body -> answer(request, uri, path, caller, body);
     }
 
-    /** An earlier list or export would silently lack queues. */
+    /** Waits for queue recovery, because a list or export would otherwise silently omit queues. */
     private void requireRecovery() {
         try {
             if (inside.hosts().awaitRecovery(RECOVERY_TIMEOUT)) {
@@ -86,7 +86,9 @@ final class ApiResponder implements Responder {
         }
     }
 
-    /** Without the body, which may hold passwords. Publishing and getting are a client's work. */
+    /**
+     * Audits a change without the body, which may hold passwords. Publish and get are not audited.
+     */
     private void audit(Caller caller, String method, String path, boolean allowed) {
         boolean messages = method.equals("POST") && MESSAGES.matcher(path).matches();
         if (!method.equals("GET") && !method.equals("HEAD") && !messages) {
@@ -103,7 +105,9 @@ final class ApiResponder implements Responder {
         }
     }
 
-    /** Made for the first request: linking some hundred lambdas would slow every start. */
+    /**
+     * Returns the routes, built on first use because linking their many lambdas would slow startup.
+     */
     private synchronized Routes routes() {
         if (routes == null) {
             routes = Api.routes(inside);

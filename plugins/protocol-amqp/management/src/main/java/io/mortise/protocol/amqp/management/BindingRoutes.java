@@ -32,7 +32,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** {@code /bindings}, and those of an exchange or queue. */
+/** The routes for {@code /bindings} and for the bindings of an exchange or queue. */
 final class BindingRoutes {
     private static final Comparator<Binding> ORDER =
             Comparator.comparing(Binding::source)
@@ -107,7 +107,9 @@ final class BindingRoutes {
         return Listing.of(call.query(), rows, Supplier::get);
     }
 
-    /** The bindings of a virtual host: that of every queue to the default exchange comes first. */
+    /**
+     * Returns all bindings of a virtual host, starting with the default exchange's implicit ones.
+     */
     private static java.util.stream.Stream<Binding> all(VirtualHost host) {
         List<Binding> all = new ArrayList<>();
         for (DeclaredQueue queue : QueueRoutes.all(host)) {
@@ -118,7 +120,7 @@ final class BindingRoutes {
         return all.stream();
     }
 
-    /** Those that clients made. */
+    /** Returns the bindings that clients created. */
     static List<Binding> declared(VirtualHost host) {
         return host.table().bindings().stream().sorted(ORDER).toList();
     }
@@ -134,7 +136,9 @@ final class BindingRoutes {
                 "properties_key", key(binding));
     }
 
-    /** What a binding is called among those with the same ends. */
+    /**
+     * Returns the properties key, which identifies a binding among those with the same endpoints.
+     */
     private static String key(Binding binding) {
         String key =
                 URLEncoder.encode(binding.routingKey(), StandardCharsets.UTF_8)
@@ -186,7 +190,7 @@ final class BindingRoutes {
         return new Answer(201, null, destination + "/" + key);
     }
 
-    /** What a client says to make a binding. */
+    /** Returns the AMQP method that creates a binding. */
     static Method binding(Binding it) {
         return it.toQueue()
                 ? new QueueBind(

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One request on its way to its route.
+ * A request as it is passed to a route handler.
  *
- * @param variables of the path, decoded
- * @param query decoded
- * @param reason why a connection is closed, in the header {@code X-Reason}; null if not said
- * @param content of the request
+ * @param variables the decoded path variables
+ * @param query the decoded query parameters
+ * @param reason the {@code X-Reason} header, which says why a connection is closed, or null
+ * @param content the request body
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Call(
@@ -35,12 +35,12 @@ record Call(
         return value;
     }
 
-    /** Whether the path says {@code name}. */
+    /** Returns true if the path has the variable {@code name}. */
     boolean has(String name) {
         return variables.containsKey(name);
     }
 
-    /** Whether the query says so. */
+    /** Returns true if the query parameter is set to true. */
     boolean flag(String name) {
         return "true".equals(query.get(name));
     }
@@ -53,7 +53,7 @@ record Call(
         return Fields.of(Json.read(content));
     }
 
-    /** Refuses a caller without that tag. */
+    /** Refuses the request if the caller does not have the tag. */
     void need(Tag tag) {
         if (!caller.is(tag)) {
             String name = tag == Tag.MONITORING ? "monitor" : tag.wireName();
@@ -61,7 +61,7 @@ record Call(
         }
     }
 
-    /** The virtual host in the path, which the caller sees; whether it exists is asked later. */
+    /** Returns the path's virtual host, which must exist and be visible to the caller. */
     TenantId seenHost(VirtualHosts hosts) {
         TenantId tenant = host(hosts);
         if (!caller.sees(tenant)) {
@@ -70,7 +70,7 @@ record Call(
         return tenant;
     }
 
-    /** The caller as it acts in the virtual host of the path. */
+    /** Returns the principal as which the caller acts in the path's virtual host. */
     Principal actor(VirtualHosts hosts) {
         Principal principal = caller.in(host(hosts));
         if (principal == null) {
@@ -91,7 +91,7 @@ record Call(
         return ApiException.notAuthorised("User not authorised to access virtual host");
     }
 
-    /** The virtual hosts that a list is about: the one of the path, or all that the caller sees. */
+    /** Returns the path's virtual host, or all that the caller may see if the path has none. */
     List<TenantId> hosts(VirtualHosts hosts) {
         if (has("vhost")) {
             return List.of(seenHost(hosts));

@@ -16,10 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who sent a request.
+ * The authenticated sender of a request.
  *
- * @param name that it logged in with
- * @param loop of its connection
+ * @param name the login name
+ * @param loop the event loop of its HTTP connection
  */
 record Caller(
         Principal principal,
@@ -34,18 +34,18 @@ record Caller(
                 : remote.getAddress().getHostAddress();
     }
 
-    /** Whether the rules give it what the tag stands for. */
+    /** Returns true if the access rules grant the caller the tag. */
     boolean is(Tag tag) {
         return security.allowed(
                 principal, host(), tag.needed(), ResourceType.CLUSTER, Tag.RESOURCE);
     }
 
-    /** Whether it may use management at all. */
+    /** Returns true if the caller may use the management API. */
     boolean isAdmitted() {
         return is(Tag.MANAGEMENT) || is(Tag.MONITORING);
     }
 
-    /** The highest that it has, and what that does not include. */
+    /** Returns the caller's tags, omitting those implied by administrator or policymaker. */
     List<String> tags() {
         List<String> tags = new ArrayList<>();
         for (Tag tag : Tag.values()) {
@@ -59,12 +59,12 @@ record Caller(
         return tags;
     }
 
-    /** Who it is in a virtual host; null if it may not go there. */
+    /** Returns the caller's principal in a virtual host, or null if it has no access. */
     @Nullable Principal in(TenantId tenant) {
         return hosts.enter(security, principal, host(), VirtualHosts.name(tenant));
     }
 
-    /** Whether it sees what is in a virtual host. */
+    /** Returns true if the caller may see the contents of a virtual host. */
     boolean sees(TenantId tenant) {
         return is(Tag.MONITORING) || in(tenant) != null;
     }

@@ -13,12 +13,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * The clients that are connected; each is looked at on its own event loop.
+ * Gives access to the connected clients, each on its own event loop.
  *
- * @param loops those that there are now
+ * @param loops supplies the current event loops
  */
 public record Clients(Supplier<Collection<ConnectionLoop>> loops) {
-    /** Collects what every open connection adds, which may close it; blocks. */
+    /**
+     * Runs a callback for every open connection and blocks for the results. The callback may close
+     * it.
+     */
     public <T> List<T> gather(BiConsumer<ClientConnection, List<T>> what) {
         List<CompletableFuture<List<T>>> parts = new ArrayList<>();
         for (ConnectionLoop loop : loops.get()) {

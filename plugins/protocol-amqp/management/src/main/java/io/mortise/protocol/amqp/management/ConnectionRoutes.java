@@ -17,9 +17,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/**
- * {@code /connections}, {@code /channels} and {@code /consumers}: who is connected, and for what.
- */
+/** The routes for {@code /connections}, {@code /channels} and {@code /consumers}. */
 final class ConnectionRoutes {
     private static final String CLOSED = "Closed via management plugin";
 
@@ -50,7 +48,7 @@ final class ConnectionRoutes {
         routes.list("/consumers", connections::consumers);
     }
 
-    /** Has every loop say what it knows of the connections that the call is about. */
+    /** Collects rows, on each event loop, for the connections that the request selects. */
     private List<Map<String, @Nullable Object>> gather(
             Call call, BiConsumer<ClientConnection, List<Map<String, @Nullable Object>>> what) {
         if (call.has("vhost")) {
@@ -68,7 +66,10 @@ final class ConnectionRoutes {
         return all;
     }
 
-    /** Who does not monitor sees its own. */
+    /**
+     * Returns the request's connection filter. Without the monitoring tag, a user sees only its
+     * own.
+     */
     private static Predicate<ClientConnection> asked(Call call) {
         boolean everybodys = call.caller().is(Tag.MONITORING);
         String user = call.variables().get("user");

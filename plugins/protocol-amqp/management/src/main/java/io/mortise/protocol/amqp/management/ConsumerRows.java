@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 
-/** Consumers as the API shows them. */
+/** Converts consumers to their JSON representation in the API. */
 final class ConsumerRows {
     private final ManagementContext inside;
     private final Clients clients;
@@ -22,7 +22,7 @@ final class ConsumerRows {
         this.clients = new Clients(inside.loops());
     }
 
-    /** Adds those of a connection; on its loop. */
+    /** Adds the consumers of a connection. Called on its event loop. */
     void add(ClientConnection connection, List<Map<String, @Nullable Object>> rows) {
         for (ClientChannel channel : connection.channels()) {
             channel.consumers().forEach(it -> rows.add(row(channel, it)));
@@ -64,7 +64,7 @@ final class ConsumerRows {
         return queue == null ? own : queue.settings().options().acknowledgeWithinMillis();
     }
 
-    /** Adds to a queue who consumes from it; blocks. */
+    /** Adds the consumer details to a queue's row. Blocks. */
     void addTo(Map<String, @Nullable Object> queue) {
         Map<String, @Nullable Object> name =
                 Json.object("name", queue.get("name"), "vhost", queue.get("vhost"));

@@ -9,14 +9,15 @@ import io.mortise.protocol.amqp.host.VirtualHosts;
 import java.util.Arrays;
 
 /**
- * Takes definitions in, RabbitMQ's own among them. What is there stays; users and permissions are
- * replaced. They come last: whoever imports may have no rights after that.
+ * Imports definitions, including those exported by RabbitMQ. Existing objects are kept; users and
+ * permissions are replaced. These are imported last, because the importing user may lose its
+ * permissions.
  */
 final class DefinitionImport {
-    /** Definitions keep operators' policies among the parameters. */
+    /** The parameter component under which definitions store operator policies. */
     static final String OPERATOR_POLICY = "operator_policy";
 
-    /** Those of a virtual host likewise. */
+    /** The parameter component under which definitions store virtual host limits. */
     static final String LIMITS = "vhost-limits";
 
     private static final String LINE_END = "\r\n";
@@ -41,7 +42,7 @@ final class DefinitionImport {
     }
 
     /**
-     * As JSON, or as a form with a file in it (RFC 7578), which browsers and {@code curl -F} send.
+     * Parses the body as JSON, or as a file upload (RFC 7578) from a browser or {@code curl -F}.
      */
     private static Fields definitions(Call call) {
         String body = new String(call.content(), ISO_8859_1);

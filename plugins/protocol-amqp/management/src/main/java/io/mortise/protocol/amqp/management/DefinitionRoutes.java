@@ -18,7 +18,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /definitions}: everything that was declared, in one document. */
+/**
+ * The routes for {@code /definitions}, which export and import all declared objects as one
+ * document.
+ */
 final class DefinitionRoutes {
     private final ManagementContext inside;
     private final VirtualHosts hosts;
@@ -79,7 +82,9 @@ final class DefinitionRoutes {
                 ManagementContext.version());
     }
 
-    /** Durable things alone: others would not outlive a restart either. */
+    /**
+     * Exports the declared objects. Only durable ones are included, since others end at a restart.
+     */
     private Map<String, @Nullable Object> declared(List<TenantId> tenants, boolean named) {
         List<Object> queues = new ArrayList<>();
         List<Object> exchanges = new ArrayList<>();
@@ -130,7 +135,7 @@ final class DefinitionRoutes {
                 "bindings", bindings);
     }
 
-    /** Operators' policies are among the parameters. */
+    /** Converts an operator policy to a parameter, as which definitions store it. */
     private static Object parameter(Map<String, @Nullable Object> policy) {
         Map<String, @Nullable Object> value = new LinkedHashMap<>(policy);
         return Json.object(

@@ -70,7 +70,9 @@ public final class DefinitionsFile {
         }
     }
 
-    /** The kernel interrupts the start of a plugin that takes too long. */
+    /**
+     * Waits until the queues are ready. The kernel interrupts a plugin start that takes too long.
+     */
     private static void awaitQueues(ManagementContext inside) throws InterruptedException {
         TopicQueues queues = inside.context().queues().topicQueues();
         while (queues != null && !queues.ready()) {

@@ -18,9 +18,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /exchanges}. */
+/** The routes for {@code /exchanges}. */
 final class ExchangeRoutes {
-    /** What paths call the default exchange. */
+    /** The name of the default exchange in request paths. */
     private static final String DEFAULT = "amq.default";
 
     private final ManagementContext inside;
@@ -39,7 +39,7 @@ final class ExchangeRoutes {
         routes.add("DELETE", "/exchanges/{vhost}/{name}", exchanges::delete);
     }
 
-    /** The exchange that a path means. */
+    /** Returns the exchange name that a path variable refers to. */
     static String name(Call call, String variable) {
         String name = call.variable(variable);
         return name.equals(DEFAULT) ? Exchange.DEFAULT : name;
@@ -98,7 +98,7 @@ final class ExchangeRoutes {
         return Answer.put(!there);
     }
 
-    /** A declaration as the API and definitions have it. */
+    /** Converts an exchange in a request or in definitions to exchange.declare. */
     static ExchangeDeclare declaration(String name, Fields body) {
         String type = body.optional("type");
         return new ExchangeDeclare(

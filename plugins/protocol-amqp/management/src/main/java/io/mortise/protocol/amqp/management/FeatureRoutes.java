@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * {@code /feature-flags}, by which RabbitMQ's clients learn what a broker can do: those are listed
- * whose promise holds here, always. {@code /deprecated-features}: there are none.
+ * The routes for {@code /feature-flags}, from which RabbitMQ clients learn a broker's capabilities,
+ * and for {@code /deprecated-features}, which is empty. Only supported flags are listed, and they
+ * are always enabled.
  */
 final class FeatureRoutes {
     private static final Map<String, String> FLAGS = new LinkedHashMap<>();
 
     static {
         FLAGS.put("classic_queue_type_delivery_support", "Classic queues have no mirrors");
-        FLAGS.put("drop_unroutable_metric", "Messages that no queue was there for are counted");
+        FLAGS.put("drop_unroutable_metric", "Unroutable messages are counted");
         FLAGS.put("empty_basic_get_metric", "basic.get on empty queues is counted");
         FLAGS.put("implicit_default_bindings", "Queues are bound to the default exchange");
         FLAGS.put("quorum_queue", "Queues of type quorum");
@@ -50,7 +51,7 @@ final class FeatureRoutes {
                 .toList();
     }
 
-    /** They are. */
+    /** Accepts a request to enable a supported flag. All supported flags are already enabled. */
     private static Object enable(Call call) {
         call.need(Tag.ADMINISTRATOR);
         if (!FLAGS.containsKey(call.variable("name"))) {

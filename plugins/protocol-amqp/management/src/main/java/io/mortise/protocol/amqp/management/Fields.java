@@ -9,9 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The members of a JSON object, read with the leniency of RabbitMQ: "true" is true. */
+/**
+ * The members of a JSON object, read as leniently as in RabbitMQ: the string "true" counts as true.
+ */
 record Fields(Map<String, @Nullable Object> all) {
-    /** Of a value that must be an object. */
+    /** Wraps a value that must be a JSON object. */
     static Fields of(@Nullable Object value) {
         if (!(value instanceof Map<?, ?> map)) {
             throw ApiException.badRequest("not_json");
@@ -21,7 +23,7 @@ record Fields(Map<String, @Nullable Object> all) {
         return new Fields(members);
     }
 
-    /** A text that must be there. */
+    /** Returns a required string member. */
     String text(String name) {
         String text = optional(name);
         if (text == null) {
@@ -30,7 +32,7 @@ record Fields(Map<String, @Nullable Object> all) {
         return text;
     }
 
-    /** A text, or null. */
+    /** Returns a string member, or null if it is absent. */
     @Nullable String optional(String name) {
         Object value = all.get(name);
         if (value instanceof Map || value instanceof List) {
@@ -45,7 +47,7 @@ record Fields(Map<String, @Nullable Object> all) {
             case Boolean flag -> flag;
             case String text when text.equals("true") || text.isEmpty() && otherwise -> true;
             case String text when text.equals("false") || text.isEmpty() -> false;
-            default -> throw ApiException.badRequest("'" + name + "' is neither true nor false");
+            default -> throw ApiException.badRequest("'" + name + "' must be true or false");
         };
     }
 
@@ -54,11 +56,13 @@ record Fields(Map<String, @Nullable Object> all) {
             case null -> otherwise;
             case Long number -> number;
             case String text when text.matches("-?\\d{1,18}") -> Long.parseLong(text);
-            default -> throw ApiException.badRequest("'" + name + "' is no whole number");
+            default -> throw ApiException.badRequest("'" + name + "' must be an integer");
         };
     }
 
-    /** The words of a list, or of a text with commas between them; null if it is not there. */
+    /**
+     * Returns the items of a list or of a comma-separated string, or null if the member is absent.
+     */
     @Nullable List<String> words(String name) {
         Object value = all.get(name);
         if (value == null) {
@@ -75,7 +79,7 @@ record Fields(Map<String, @Nullable Object> all) {
         return words;
     }
 
-    /** An object; empty if it is not there. */
+    /** Returns an object member, or an empty map if it is absent. */
     Map<String, @Nullable Object> object(String name) {
         Object value = all.get(name);
         return value == null || value.equals("") || value instanceof List<?> list && list.isEmpty()
@@ -83,12 +87,12 @@ record Fields(Map<String, @Nullable Object> all) {
                 : of(value).all();
     }
 
-    /** The objects of a list; none if it is not there. */
+    /** Returns the objects of a list member, or an empty list if it is absent. */
     List<Fields> objects(String name) {
         return switch (all.get(name)) {
             case null -> List.of();
             case List<?> list -> list.stream().map(Fields::of).toList();
-            default -> throw ApiException.badRequest("'" + name + "' is no list");
+            default -> throw ApiException.badRequest("'" + name + "' must be a list");
         };
     }
 }

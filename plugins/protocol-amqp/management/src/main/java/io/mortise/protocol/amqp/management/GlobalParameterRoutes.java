@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /global-parameters}, and {@code /cluster-name}, which is one of them. */
+/**
+ * The routes for {@code /global-parameters} and for {@code /cluster-name}, which is a global
+ * parameter.
+ */
 final class GlobalParameterRoutes {
-    /** RabbitMQ writes these for itself, and keeps them out of definitions. */
+    /** The name prefix of RabbitMQ's internal parameters, which are excluded from definitions. */
     private static final String INTERNAL = "internal";
 
     private final GlobalParameters parameters;
@@ -31,7 +34,7 @@ final class GlobalParameterRoutes {
         routes.add("PUT", "/cluster-name", it::rename);
     }
 
-    /** As definitions have them. */
+    /** Returns the parameters in the format of definitions. */
     static List<Map<String, @Nullable Object>> exported(GlobalParameters parameters) {
         return parameters.all().entrySet().stream()
                 .filter(it -> !it.getKey().startsWith(INTERNAL))
@@ -39,7 +42,7 @@ final class GlobalParameterRoutes {
                 .toList();
     }
 
-    /** Checks one of definitions. */
+    /** Validates a parameter from imported definitions. */
     static void check(Fields parameter) {
         parameter.text("name");
         table(value(parameter));

@@ -12,8 +12,8 @@ import io.mortise.spi.security.ResourceType;
 import java.util.List;
 
 /**
- * Makes rules that allow a user something. RabbitMQ's user {@code guest}, whose password everybody
- * knows, gets nothing but from this machine, as there.
+ * Creates access rules that grant an operation to a user. As in RabbitMQ, the user {@code guest},
+ * whose password is well known, is granted access only from the loopback address.
  */
 final class Grants {
     private static final List<String> LOOPBACK = List.of("127.0.0.1", "0:0:0:0:0:0:0:1");

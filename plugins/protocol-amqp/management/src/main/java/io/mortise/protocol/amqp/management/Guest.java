@@ -22,10 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The user that RabbitMQ has from the start: an administrator from this machine, whose password
- * everybody knows, and for whom clients without credentials act. Until there is a user everybody
- * may do everything here; with the first one it comes into being, so that who declares that one,
- * and the applications that run, are not locked out.
+ * RabbitMQ's default user: an administrator with a well-known password, restricted to this machine,
+ * as whom clients without credentials act. A broker without users allows everything. The guest is
+ * created with the first user, so that the caller who creates that user and running applications
+ * are not locked out.
  */
 final class Guest {
     static final String NAME = "guest";
@@ -49,7 +49,7 @@ final class Guest {
         this.hosts = hosts;
     }
 
-    /** Has it come into being if everybody may do everything; blocks until that holds. */
+    /** Creates the guest user if there are no users and no rules. Blocks until it is stored. */
     void settle() {
         boolean open =
                 access.users().isEmpty()
@@ -69,13 +69,13 @@ final class Guest {
                 .toCompletableFuture()
                 .join();
         LOG.info(
-                "The first user is declared. As in RabbitMQ there is an administrator '{}' beside"
-                        + " it, for whom clients without credentials act, from this machine only."
-                        + " Delete it once another administrator can log in.",
+                "The first user was created. As in RabbitMQ, the administrator '{}' was created"
+                    + " too; clients without credentials act as this user, from this machine only."
+                    + " Delete it once another administrator can log in.",
                 NAME);
     }
 
-    /** Takes from clients without credentials what {@link #settle} gave them. */
+    /** Revokes the permissions that {@link #settle} granted to clients without credentials. */
     void forget() {
         access.change(withoutCredentials(), List.of()).toCompletableFuture().join();
     }

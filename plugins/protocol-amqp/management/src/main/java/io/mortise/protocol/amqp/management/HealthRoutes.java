@@ -11,14 +11,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** {@code /health/checks}: 200 if all is well, 503 otherwise, with the reason. */
+/**
+ * The routes for {@code /health/checks}. A check returns 200 if it passes, and otherwise 503 with
+ * the reason.
+ */
 final class HealthRoutes {
     private static final Answer OK = Answer.ok(Json.object("status", "ok"));
 
     private static final Answer SINGLE =
             Answer.ok(Json.object("status", "ok", "reason", "single node cluster"));
 
-    /** Listeners by the names that RabbitMQ's check has for their protocols. */
+    /** Maps the protocol names of RabbitMQ's check to listener names. */
     private static final Map<String, String> LISTENERS =
             Map.of(
                     "amqp091", "amqp",
@@ -44,11 +47,11 @@ final class HealthRoutes {
         routes.add("GET", root + "protocol-listener/{protocols}", health::protocols);
         routes.add("GET", root + "ready-to-serve-clients", health::ready);
         routes.add("GET", root + "is-in-service", health::ready);
-        routes.add("GET", root + "below-node-connection-limit", _ -> OK); // there is none
-        // Whoever is answered finds the metadata whole.
+        routes.add("GET", root + "below-node-connection-limit", _ -> OK); // there is no such limit
+        // The metadata is fully loaded before any request is answered.
         routes.add("GET", root + "metadata-store/initialized", _ -> OK);
         routes.add("GET", root + "metadata-store/initialized/with-data", _ -> OK);
-        // Tenants are served as long as the broker is, and no queue has copies on other nodes.
+        // Tenants are available whenever the broker is, and no queue has replicas on other nodes.
         routes.add("GET", root + "virtual-hosts", _ -> OK);
         routes.add("GET", root + "node-is-mirror-sync-critical", _ -> SINGLE);
         routes.add("GET", root + "node-is-quorum-critical", _ -> SINGLE);
@@ -56,7 +59,7 @@ final class HealthRoutes {
                 "GET",
                 root + "certificate-expiration/{within}/{unit}",
                 _ -> {
-                    throw ApiException.notServed("the check of certificates");
+                    throw ApiException.notServed("the certificate expiration check");
                 });
     }
 
@@ -64,7 +67,7 @@ final class HealthRoutes {
         return new Answer(503, Json.object("status", "failed", "reason", reason, what, value));
     }
 
-    /** The only alarm there is: a directory of logs that is out of service, or nearly full. */
+    /** Checks for the only kind of alarm: a log directory that is offline or nearly full. */
     private Object alarms(Call call) {
         List<Object> alarms =
                 inside.broker().logDirectories().stream()
@@ -97,7 +100,7 @@ final class HealthRoutes {
         return failed("No active listener", "missing", wanted);
     }
 
-    /** One, or several with commas between them: any will do. */
+    /** Checks that at least one of the comma-separated protocols has a listener. */
     private Object protocols(Call call) {
         String wanted = call.variable("protocols");
         Set<String> open = openProtocols();
@@ -124,8 +127,7 @@ final class HealthRoutes {
                 ? OK
                 : new Answer(
                         503,
-                        Json.object(
-                                "status", "failed", "reason", "the port of clients is not open"));
+                        Json.object("status", "failed", "reason", "the AMQP listener is not open"));
     }
 
     private Set<String> openProtocols() {

@@ -24,13 +24,13 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** {@code /vhosts}: a virtual host is a tenant of the broker. */
+/** The routes for {@code /vhosts}. A virtual host is a tenant of the broker. */
 final class HostRoutes {
     private static final Executor HERE = Runnable::run;
 
     private static final String PROTECTED = "protected_from_deletion";
 
-    /** What RabbitMQ exports where no default type was set. */
+    /** The value that RabbitMQ exports if no default queue type is set. */
     private static final String UNDEFINED = "undefined";
 
     private final ManagementContext inside;
@@ -67,7 +67,7 @@ final class HostRoutes {
         return row;
     }
 
-    /** What definitions keep of it. */
+    /** Returns a virtual host in the format of definitions. */
     static Map<String, @Nullable Object> about(VirtualHosts hosts, TenantId tenant) {
         HostMetadata said = hosts.metadata(tenant);
         Map<String, @Nullable Object> metadata =
@@ -86,7 +86,7 @@ final class HostRoutes {
         TenantId tenant = tenant(call.variable("vhost"));
         boolean created = declare(tenant, metadata(hosts.metadata(tenant), call.body()));
         if (created && !call.caller().principal().anonymous()) {
-            // As RabbitMQ does: who makes it may do everything in it.
+            // As in RabbitMQ, the creator gets all permissions in the new virtual host.
             Permission all = new Permission(call.caller().name(), ".*", ".*", ".*");
             permissions.put(call.seenHost(hosts), all);
         }
@@ -94,9 +94,9 @@ final class HostRoutes {
     }
 
     /**
-     * The tenant that a virtual host is.
+     * Returns the tenant of a virtual host name.
      *
-     * @throws ApiException none can have that name
+     * @throws ApiException if the name is invalid
      */
     static TenantId tenant(String name) {
         TenantId tenant = VirtualHosts.tenant(name);
@@ -104,16 +104,16 @@ final class HostRoutes {
             throw ApiException.badRequest(
                     "virtual host '"
                             + name
-                            + "' has no name, or one of more than 64 characters,"
-                            + " of which those beyond a-z, A-Z, 0-9, '.', '_' and '-' count three"
-                            + " for each byte");
+                            + "' has an invalid name: the name must have 1 to 64 characters, and"
+                            + " each byte other than a-z, A-Z, 0-9, '.', '_' and '-' counts as"
+                            + " three");
         }
         return tenant;
     }
 
     /**
-     * What is to be said of a virtual host: a request says it itself, definitions in an object
-     * {@code metadata} too; what is left out stays.
+     * Merges new metadata into the existing metadata. Values are read from the body or, as in
+     * definitions, from its {@code metadata} object. Omitted values are unchanged.
      */
     static HostMetadata metadata(HostMetadata before, Fields body) {
         if (body.flag("tracing", false)) {
@@ -126,7 +126,7 @@ final class HostRoutes {
         String description = first(body, inner, "description");
         String type = first(body, inner, "default_queue_type");
         if (type == null) {
-            type = body.optional("defaultqueuetype"); // of RabbitMQ 3.11
+            type = body.optional("defaultqueuetype"); // the name in RabbitMQ 3.11
         }
         List<String> tags = body.words("tags");
         if (tags == null) {
@@ -145,7 +145,7 @@ final class HostRoutes {
         return said == null ? metadata.optional(name) : said;
     }
 
-    /** Whether it is new. */
+    /** Creates or updates a virtual host, and returns true if it is new. */
     boolean declare(TenantId tenant, HostMetadata metadata) {
         boolean there = hosts.exists(tenant);
         if (!there || !metadata.equals(hosts.metadata(tenant))) {
@@ -154,12 +154,12 @@ final class HostRoutes {
         return !there;
     }
 
-    /** Takes everything away that is in it, and then itself. */
+    /** Deletes the contents of a virtual host, and then the virtual host itself. */
     private Object delete(Call call) {
         call.need(Tag.ADMINISTRATOR);
         TenantId tenant = call.seenHost(hosts);
         if (tenant.equals(TenantId.DEFAULT)) {
-            throw ApiException.badRequest("virtual host '/' is always there");
+            throw ApiException.badRequest("the default virtual host '/' cannot be deleted");
         }
         closeConnections(VirtualHosts.name(tenant));
         for (Permission permission : permissions.all(tenant)) {
@@ -193,7 +193,8 @@ final class HostRoutes {
             hosts.forget(tenant);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the broker stops", e);
+            throw new IllegalStateException(
+                    "interrupted while deleting a virtual host; the broker is shutting down", e);
         }
         return Answer.NO_CONTENT;
     }

@@ -17,7 +17,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
-/** A port that speaks HTTP. */
+/** An HTTP listener of the plugin. */
 public final class HttpListener implements AutoCloseable {
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
     private static final int MAX_BODY_BYTES = 32 * 1024 * 1024;
@@ -31,9 +31,9 @@ public final class HttpListener implements AutoCloseable {
     private final Registration listener;
 
     /**
-     * Serves when this returns.
+     * Opens the listener, which serves requests when this returns.
      *
-     * @param name in mortise.yaml
+     * @param name the listener's name in mortise.yaml
      * @throws io.mortise.spi.RefusedException as {@link ProtocolContext#listen}
      */
     public HttpListener(ProtocolContext context, String name, int port, Responder responder) {

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Everything that definitions ask for, checked before the first of it is done: one wrong object,
- * and nothing changes. Errors name the object.
+ * The steps of a definitions import. All objects are validated before the first step runs, so one
+ * invalid object prevents all changes. Errors name the object.
  */
 final class ImportPlan {
     private final ManagementContext inside;
@@ -38,7 +38,9 @@ final class ImportPlan {
     private final Map<String, ImportedHost> imported = new HashMap<>();
 
     /**
-     * @param only the virtual host of all; null: each thing says its own
+     * Creates an empty plan.
+     *
+     * @param only the virtual host of all objects, or null if each object names its own
      */
     ImportPlan(ManagementContext inside, Caller caller, @Nullable String only) {
         this.inside = inside;
@@ -47,7 +49,7 @@ final class ImportPlan {
         this.only = only;
     }
 
-    /** Does it. */
+    /** Runs the planned steps. */
     void run() {
         steps.forEach(Runnable::run);
     }
@@ -83,7 +85,7 @@ final class ImportPlan {
         }
     }
 
-    /** Adds a step; should it fail after all, the error names what it is about. */
+    /** Adds a step. If it fails despite validation, the error names its object. */
     private void then(String what, Runnable step) {
         steps.add(() -> about(what, step));
     }
@@ -136,7 +138,7 @@ final class ImportPlan {
                 });
     }
 
-    // What is declared
+    // Declarations
 
     void declarations(Fields definitions) {
         each(definitions, "policies", "policy", it -> policy(Kind.POLICY, it.text("name"), it, it));
@@ -180,11 +182,13 @@ final class ImportPlan {
             checkQueues(host, mostQueues.get(host.tenant()));
             steps.add(() -> declare(host));
         }
-        steps.addAll(limits); // what was imported is not counted against them
+        steps.addAll(limits); // last, so that limits do not refuse imported objects
     }
 
     /**
-     * @param where names its virtual host
+     * Validates a policy and adds the step that stores it.
+     *
+     * @param where the object that names the virtual host
      */
     private void policy(Kind kind, String name, Fields fields, Fields where) {
         Policy policy = PolicyRoutes.policy(name, fields);
@@ -223,7 +227,8 @@ final class ImportPlan {
         if (host.declarations().isEmpty()) {
             return;
         }
-        Principal unrestricted = Principal.ofBroker(host.tenant()); // the API has judged
+        Principal unrestricted =
+                Principal.ofBroker(host.tenant()); // the API has authorized the caller
         try (InnerClient client = inside.connect(caller, unrestricted)) {
             host.declarations().forEach(it -> about(it.what(), () -> client.call(it.method())));
         }

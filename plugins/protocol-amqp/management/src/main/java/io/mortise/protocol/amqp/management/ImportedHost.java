@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A virtual host as definitions would leave it: what is declared is checked against what is there
- * and what came before it, in memory.
+ * An in-memory model of a virtual host during an import. Each declaration is validated against the
+ * existing objects and the earlier declarations.
  */
 final class ImportedHost {
     private static final Logger LOG = LoggerFactory.getLogger(ImportedHost.class);
@@ -39,14 +39,16 @@ final class ImportedHost {
     private final Set<String> queues = new HashSet<>();
 
     /**
-     * What is left to do.
+     * A pending declaration.
      *
-     * @param what as errors name it
+     * @param what the object as named in error texts
      */
     record Declaration(String what, Method method) {}
 
     /**
-     * @param host null: it is not there yet
+     * Creates the model from the current state.
+     *
+     * @param host the existing virtual host, or null if the import creates it
      */
     ImportedHost(TenantId tenant, @Nullable VirtualHost host, HostMetadata metadata) {
         this.tenant = tenant;
@@ -68,12 +70,12 @@ final class ImportedHost {
         return VirtualHosts.name(tenant);
     }
 
-    /** In the order in which they can be made. */
+    /** Returns the pending declarations in dependency order. */
     List<Declaration> declarations() {
         return declarations;
     }
 
-    /** How many there will be. */
+    /** Returns the number of queues after the import. */
     int queues() {
         return queues.size();
     }
@@ -86,7 +88,10 @@ final class ImportedHost {
 
     private static boolean isNew(String kind, String name, boolean there) {
         if (!there && DefinitionRoutes.isSystem(name)) {
-            LOG.warn("{} '{}' is not imported: only the broker gives such names", kind, name);
+            LOG.warn(
+                    "Skipping the import of {} '{}': its name is reserved for the broker",
+                    kind,
+                    name);
         }
         return !there && !DefinitionRoutes.isSystem(name);
     }
@@ -113,7 +118,10 @@ final class ImportedHost {
         }
     }
 
-    /** One from before this start may not be known yet. */
+    /**
+     * Returns true if the queue exists. A recovered queue may not be registered yet, so it is
+     * looked up.
+     */
     private boolean hasQueue(String name) {
         return queues.contains(name) || host != null && host.queue(name) != null;
     }
@@ -121,7 +129,7 @@ final class ImportedHost {
     void binding(String what, Binding binding) {
         String to = binding.destination();
         if (binding.toQueue() && !hasQueue(to) && DefinitionRoutes.isSystem(to)) {
-            return; // left out with its queue
+            return; // skipped together with its queue
         }
         if (binding.source().equals(Exchange.DEFAULT)) {
             throw new AmqpException(
@@ -130,7 +138,7 @@ final class ImportedHost {
         DeclaredQueue queue = binding.toQueue() && host != null ? host.queue(to) : null;
         if (queue != null && queue.owner() != null) {
             throw new AmqpException(
-                    ReplyCode.RESOURCE_LOCKED, "queue '" + to + "' belongs to one connection");
+                    ReplyCode.RESOURCE_LOCKED, "queue '" + to + "' is exclusive to a connection");
         }
         if (queue != null) {
             addQueue(to);

@@ -44,12 +44,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client without a socket, with one channel: its frames go to the same handlers as those of every
- * client, so what management asks for is checked, refused and worded the same. Calls are made one
- * after the other, by a thread that may block; everything else happens on the event loop.
+ * An in-process AMQP client with one channel and no socket. Its frames go to the same handlers as
+ * those of other clients, so management requests get the same checks and error texts. Calls are
+ * made sequentially by a thread that may block; all other work runs on the event loop.
  *
- * <p>The plugin's own port is not used for that: it may be closed to this machine, want TLS, or be
- * full. Clients of this kind are in no list of connections.
+ * <p>The plugin's own port is not used, because it may be unreachable from this machine, require
+ * TLS or be at its connection limit. These clients do not appear in connection lists.
  */
 final class InnerClient implements AutoCloseable, FrameReader.Sink {
     private static final int CHANNEL = 1;
@@ -71,10 +71,10 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
     private @Nullable AmqpException ended;
 
     /**
-     * What the broker said.
+     * The broker's reply.
      *
-     * @param body of a message, or empty
-     * @param returned whether a message that was published before came back
+     * @param body the message body, or empty
+     * @param returned whether the previously published message was returned as unroutable
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Reply(Method method, BasicProperties properties, byte[] body, boolean returned) {}
@@ -87,10 +87,10 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
     }
 
     /**
-     * Connects, with an open channel.
+     * Connects and opens a channel.
      *
-     * @param handlers of its own, which know who it is: it shows no password
-     * @throws AmqpException it may not
+     * @param handlers dedicated handlers that already know the user, so no password is sent
+     * @throws AmqpException if the connection is refused
      */
     static InnerClient connect(
             LoopHandlers handlers,
@@ -125,9 +125,9 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
     }
 
     /**
-     * Asks for something and waits for the answer.
+     * Sends a method and waits for the reply.
      *
-     * @throws AmqpException it was refused: the client is of no use any more
+     * @throws AmqpException if it is refused, after which the client is unusable
      */
     Reply call(Method request) {
         ByteBuf out = Unpooled.buffer();
@@ -135,7 +135,7 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
         return call(out);
     }
 
-    /** Publishes a message, and waits until it is safe. */
+    /** Publishes a message and waits for its confirm. */
     Reply publish(BasicPublish publish, BasicProperties with, byte[] payload) {
         call(new ConfirmSelect(false));
         ByteBuf out = Unpooled.buffer(payload.length + 256);
@@ -151,14 +151,14 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
         return call(out);
     }
 
-    /** Says something that has no answer. */
+    /** Sends a method that has no reply. */
     void tell(Method notice) {
         ByteBuf out = Unpooled.buffer();
         Frames.writeMethod(CHANNEL, notice, out);
         loop.execute(() -> send(out, null));
     }
 
-    /** Ends the connection: what is not settled goes back. */
+    /** Closes the connection. Unsettled deliveries are requeued. */
     @Override
     public void close() {
         loop.execute(
@@ -177,7 +177,7 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
     }
 
     private Reply await(CompletableFuture<Reply> answer) {
-        String late = "no answer within " + TIMEOUT_SECONDS + " s";
+        String late = "the broker did not respond within " + TIMEOUT_SECONDS + " s";
         Registration timer =
                 scheduler.schedule(
                         () ->
@@ -269,7 +269,7 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
             case ConnectionClose close -> end(close.replyCode(), close.replyText());
             case BasicGetOk _, BasicReturn _ -> {} // its content follows
             default -> {
-                if (came.code() >>> 16 != 10) { // the handshake was answered ahead
+                if (came.code() >>> 16 != 10) { // handshake replies were sent in advance
                     complete(new Reply(came, BasicProperties.NONE, new byte[0], returned));
                 }
             }
@@ -309,7 +309,7 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
         }
     }
 
-    /** What stands for an accepted connection. */
+    /** An in-memory substitute for an accepted connection. */
     private record Inner(Channel channel, InetSocketAddress remote) implements Connection {
         @Override
         public String listener() {
@@ -323,7 +323,7 @@ final class InnerClient implements AutoCloseable, FrameReader.Sink {
 
         @Override
         public void established() {
-            // No time runs.
+            // There is no handshake timeout to cancel.
         }
     }
 }

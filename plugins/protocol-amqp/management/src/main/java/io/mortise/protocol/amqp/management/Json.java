@@ -39,7 +39,7 @@ final class Json {
 
     private Json() {}
 
-    /** An object of names and values in turn. */
+    /** Creates an object from alternating names and values. */
     static Map<String, @Nullable Object> object(@Nullable Object... members) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (int i = 0; i < members.length; i += 2) {
@@ -49,9 +49,9 @@ final class Json {
     }
 
     /**
-     * Reads one value.
+     * Parses one value.
      *
-     * @throws ApiException it is no JSON
+     * @throws ApiException if the text is not valid JSON
      */
     static @Nullable Object read(byte[] text) {
         try (JsonParser in = FACTORY.createParser(text)) {
@@ -66,7 +66,7 @@ final class Json {
         } catch (JsonProcessingException e) {
             throw ApiException.badRequest("not_json: " + e.getOriginalMessage());
         } catch (IOException e) {
-            throw new UncheckedIOException("of an array in memory", e);
+            throw new UncheckedIOException("cannot read JSON from a byte array", e);
         }
     }
 
@@ -117,7 +117,7 @@ final class Json {
         try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
             write(value, out);
         } catch (IOException e) {
-            throw new UncheckedIOException("into memory", e);
+            throw new UncheckedIOException("cannot write JSON to an in-memory stream", e);
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** {@code /vhost-limits} and {@code /user-limits}. */
+/** The routes for {@code /vhost-limits} and {@code /user-limits}. */
 final class LimitRoutes {
     private static final Set<What> OF_HOSTS = EnumSet.of(What.CONNECTIONS, What.QUEUES);
     private static final Set<What> OF_USERS = EnumSet.of(What.CONNECTIONS, What.CHANNELS);
@@ -91,7 +91,7 @@ final class LimitRoutes {
         return Answer.NO_CONTENT;
     }
 
-    /** Of a DELETE, which has no body: none. */
+    /** Returns the limit in the body, or -1 (no limit) for a DELETE, which has no body. */
     private static int value(Call call) {
         if (call.content().length == 0) {
             return -1;
@@ -101,12 +101,12 @@ final class LimitRoutes {
         return Math.clamp(body.number("value", -1), -1, Integer.MAX_VALUE);
     }
 
-    /** Sets a limit, or with a negative value takes it away; blocks until that holds. */
+    /** Sets a limit, or removes it if the value is negative. Blocks until the change is stored. */
     static void set(Limits limits, Whose whose, String name, String wireName, int value) {
         limits.set(whose, find(whose, wireName), name, value).toCompletableFuture().join();
     }
 
-    /** What RabbitMQ calls so. */
+    /** Returns the kind of limit with the given RabbitMQ name. */
     static What find(Whose whose, String wireName) {
         for (What what : whose == Whose.USER ? OF_USERS : OF_HOSTS) {
             if (what.wireName().equals(wireName)) {
@@ -116,7 +116,7 @@ final class LimitRoutes {
         throw ApiException.badRequest("Unrecognised limit '" + wireName + "'");
     }
 
-    /** Takes all limits away that a virtual host or user has of its own. */
+    /** Removes all individual limits of a virtual host or user. */
     static void clear(Limits limits, Whose whose, String name) {
         limits.of(whose, name).keySet().forEach(what -> set(limits, whose, name, what, -1));
     }

@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** What the query makes of a list: its order, its pages, and which members are shown. */
+/**
+ * Applies a request's query parameters to a list: filtering, sorting, pagination and column
+ * selection.
+ */
 final class Listing {
     private static final int MAX_PER_PAGE = 500;
 
@@ -82,7 +85,9 @@ final class Listing {
                 "total_count", all.size());
     }
 
-    /** One object, with the members that the query asks for. */
+    /**
+     * Returns an object with only the members that the query's {@code columns} parameter selects.
+     */
     static Object columns(Map<String, String> query, Map<String, @Nullable Object> object) {
         String columns = query.get("columns");
         return columns == null ? object : pick(object, columns.split(","));
@@ -120,7 +125,7 @@ final class Listing {
                     Pattern.compile(name, Pattern.CASE_INSENSITIVE | (regex ? 0 : Pattern.LITERAL));
             return object -> pattern.matcher(String.valueOf(object.get("name"))).find();
         } catch (PatternSyntaxException e) {
-            throw ApiException.badRequest("'" + name + "' is no regular expression");
+            throw ApiException.badRequest("'" + name + "' is not a valid regular expression");
         }
     }
 
@@ -150,7 +155,7 @@ final class Listing {
         return value;
     }
 
-    /** What is absent comes first, then numbers, then the rest as text. */
+    /** Orders absent values first, then numbers, then all other values as text. */
     private static int compare(@Nullable Object one, @Nullable Object other) {
         if (one instanceof Number first && other instanceof Number second) {
             return Double.compare(first.doubleValue(), second.doubleValue());

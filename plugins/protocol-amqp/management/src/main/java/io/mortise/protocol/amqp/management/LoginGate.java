@@ -26,9 +26,9 @@ final class LoginGate extends ChannelInboundHandlerAdapter {
     private @Nullable Verdict verdict;
 
     /**
-     * The outcome of a login.
+     * The result of authenticating a request.
      *
-     * @param action answers with the refusal if the request is not admitted
+     * @param action produces the response, which is the refusal if the request is not admitted
      */
     record Verdict(Request request, boolean admitted, Responder.Action action) {}
 

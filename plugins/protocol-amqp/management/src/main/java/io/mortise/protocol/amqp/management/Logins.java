@@ -21,8 +21,8 @@ import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out who asks, by HTTP's basic authentication (RFC 7617) or a bearer's token (RFC 6750),
- * judged by the broker's chain.
+ * Authenticates HTTP requests with the broker's authenticator chain, by basic authentication (RFC
+ * 7617) or a bearer token (RFC 6750).
  */
 public final class Logins {
     private static final String BASIC = "Basic ";
@@ -39,7 +39,7 @@ public final class Logins {
     }
 
     /**
-     * Judges a request; blocks.
+     * Authenticates a request. Blocks.
      *
      * @param authorization the header, or null
      * @throws ApiException 401
@@ -64,13 +64,13 @@ public final class Logins {
         }
         String name = new String(shown, 0, colon, StandardCharsets.UTF_8);
         byte[] password = Arrays.copyOfRange(shown, colon + 1, shown.length);
-        // Who was told no name is nobody in particular, as for AMQP.
+        // As for AMQP, default credentials from this machine may log in anonymously.
         boolean nobody =
                 name.equals(Guest.NAME)
                         && Arrays.equals(password, Guest.NAME.getBytes(StandardCharsets.UTF_8))
                         && isLoopback(remote);
         Principal principal = null;
-        if (!nobody || !users.isEmpty()) { // without users a slow hash would be for nothing
+        if (!nobody || !users.isEmpty()) { // skip the slow hash if no user exists
             principal = authenticate(name, password, remote);
         }
         if (principal == null && nobody) {
@@ -80,9 +80,9 @@ public final class Logins {
     }
 
     /**
-     * Refuses whoever may not see how the broker is; blocks.
+     * Authenticates a request and requires the monitoring tag. Blocks.
      *
-     * @throws RuntimeException which is told to the client
+     * @throws RuntimeException which becomes the error response
      */
     public void checkMonitors(Request request, InetSocketAddress remote, EventLoop loop) {
         String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION);
@@ -99,7 +99,7 @@ public final class Logins {
         if (principal == null) {
             throw refused();
         }
-        // A token says itself whose it is.
+        // The user name comes from the principal, because a token carries its own.
         String name = principal.anonymous() ? shownName : principal.name();
         Caller caller = new Caller(principal, name, remote, loop, security, hosts);
         if (!caller.isAdmitted()) {
@@ -124,7 +124,7 @@ public final class Logins {
         return remote.getAddress() != null && remote.getAddress().isLoopbackAddress();
     }
 
-    /** Who shows a name or a token that nobody has is nobody's guest here. */
+    /** Returns the principal, or null if refused. Unknown credentials never count as anonymous. */
     private @Nullable Principal authenticate(
             @Nullable String name, byte @Nullable [] password, InetSocketAddress remote) {
         CompletableFuture<@Nullable Principal> judged = new CompletableFuture<>();

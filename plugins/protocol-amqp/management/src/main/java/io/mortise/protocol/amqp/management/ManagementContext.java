@@ -23,9 +23,9 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * What of the plugin and its broker the API shows and changes.
+ * The parts of the plugin and the broker that the management API reads and changes.
  *
- * @param loops those that have clients now
+ * @param loops supplies the event loops that currently have clients
  */
 public record ManagementContext(
         ProtocolContext context,
@@ -35,7 +35,7 @@ public record ManagementContext(
         Traffic traffic,
         VirtualHosts hosts,
         Supplier<Collection<ConnectionLoop>> loops) {
-    /** Whose API it is. */
+    /** The RabbitMQ version whose API is emulated. */
     public static final String RABBITMQ = AmqpSettings.RABBITMQ_VERSION;
 
     /** Mortise's own version. */
@@ -48,12 +48,12 @@ public record ManagementContext(
         return context.broker();
     }
 
-    /** This node, as RabbitMQ writes one. */
+    /** Returns this node's name in RabbitMQ's format. */
     public String nodeName() {
         return "mortise@" + broker().self().id();
     }
 
-    /** Why an operator must look at a directory of logs, or null: publishers wait then, too. */
+    /** Returns the alarm text if a log directory is offline or nearly full, or null. */
     @Nullable String alarm(LogDirectory directory) {
         Refusal offline = directory.offline();
         long free = directory.usableBytes();
@@ -65,12 +65,12 @@ public record ManagementContext(
                 : null;
     }
 
-    /** Whether an operator must look at any directory of logs. */
+    /** Returns true if any log directory has an alarm. */
     public boolean hasAlarm() {
         return broker().logDirectories().stream().anyMatch(it -> alarm(it) != null);
     }
 
-    /** Bytes that are free on the fullest disk of messages; 0 if none says. */
+    /** Returns the free bytes on the fullest message disk, or 0 if unknown. */
     public long freeBytes() {
         return broker().logDirectories().stream()
                 .mapToLong(LogDirectory::usableBytes)
@@ -79,7 +79,7 @@ public record ManagementContext(
                 .orElse(0);
     }
 
-    /** Tasks that the event loops have not come to yet. */
+    /** Returns the number of pending tasks on all event loops. */
     public long waitingTasks() {
         return loops().get().stream()
                 .map(ConnectionLoop::executor)
@@ -92,7 +92,7 @@ public record ManagementContext(
         return context.accessControl();
     }
 
-    /** A client that acts for the caller, as it is known in the virtual host. */
+    /** Connects an in-process client that acts as the caller's principal in the virtual host. */
     InnerClient connect(Caller caller, Principal actor) {
         LoopHandlers handlers =
                 new LoopHandlers(

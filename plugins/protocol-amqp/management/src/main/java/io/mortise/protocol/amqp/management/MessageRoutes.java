@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Messages that are published and fetched by hand, and the test that it works. */
+/** The routes that publish and get messages, and the aliveness test. */
 final class MessageRoutes {
     private static final String BASE64 = "base64";
     private static final String TEST_QUEUE = "aliveness-test";
@@ -72,7 +72,7 @@ final class MessageRoutes {
         try (InnerClient client = inside.connect(call.caller(), actor)) {
             InnerClient.Reply reply = client.publish(method, properties, payload);
             if (!(reply.method() instanceof BasicAck)) {
-                throw ApiException.badRequest("the message was not taken");
+                throw ApiException.badRequest("the broker refused the message");
             }
             return Json.object("routed", !reply.returned());
         }
@@ -110,7 +110,7 @@ final class MessageRoutes {
             }
             if (!acknowledged && !messages.isEmpty()) {
                 client.tell(new BasicNack(0, true, requeue));
-                // Answered when that has taken effect.
+                // A passive declaration is answered only after the nack has taken effect.
                 client.call(
                         new QueueDeclare(
                                 0, queue, true, false, false, false, false, FieldTable.EMPTY));
@@ -144,7 +144,7 @@ final class MessageRoutes {
         }
     }
 
-    /** A queue of its own is declared, written to and read from. */
+    /** Runs the aliveness test, which declares a queue, publishes a message and gets it. */
     private Object test(Call call) {
         Principal actor = call.actor(hosts);
         try (InnerClient client = inside.connect(call.caller(), actor)) {
@@ -156,10 +156,12 @@ final class MessageRoutes {
                 return Json.object("status", "ok");
             }
         }
-        return new Answer(503, Json.object("status", "failed", "reason", "no message came back"));
+        return new Answer(
+                503,
+                Json.object("status", "failed", "reason", "the test message was not received"));
     }
 
-    // Properties, by the names that AMQP gives them with underscores
+    // Properties, under their AMQP names with underscores
 
     private static String name(Property property) {
         return property.name().toLowerCase(Locale.ROOT);

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** RabbitMQ's {@code message_stats}: its names for what can happen to messages. */
+/** Maps message counters to the names in RabbitMQ's {@code message_stats}. */
 final class MessageStats {
     private static final Map<String, Step> INCOMING = new LinkedHashMap<>();
     private static final Map<String, Step> OUTGOING = new LinkedHashMap<>();
@@ -31,12 +31,12 @@ final class MessageStats {
 
     private MessageStats() {}
 
-    /** What came from publishers. */
+    /** Returns the counts of published messages. */
     static Map<String, Long> incoming(ToLongFunction<Step> counts) {
         return of(INCOMING, counts);
     }
 
-    /** What went to consumers. */
+    /** Returns the counts of deliveries. */
     static Map<String, Long> outgoing(ToLongFunction<Step> counts) {
         Map<String, Long> all = of(OUTGOING, counts);
         all.put(
@@ -54,7 +54,7 @@ final class MessageStats {
         return all;
     }
 
-    /** Of everything since the plugin started. */
+    /** Returns the total counts since the plugin started. */
     static Map<String, Long> all(Traffic traffic) {
         Map<String, Long> all = incoming(traffic.published()::of);
         all.putAll(

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** {@code /overview} and {@code /nodes}: what this broker is and holds. */
+/** The routes for {@code /overview} and {@code /nodes}, which describe this broker. */
 final class NodeRoutes {
-    /** RabbitMQ's word for rates of everything but single links. */
+    /** RabbitMQ's rates mode that reports all rates except those between pairs of objects. */
     private static final String RATES_MODE = "basic";
 
     private static final List<String> PLUGINS =
@@ -32,7 +32,7 @@ final class NodeRoutes {
                     "rabbitmq_random_exchange",
                     "rabbitmq_recent_history_exchange");
 
-    /** RabbitMQ's names of what comes and goes. */
+    /** RabbitMQ's names for the lifecycle events. */
     private static final Map<String, Event> CHURN =
             Map.of(
                     "connection_created", Event.CONNECTION_OPENED,
@@ -47,7 +47,7 @@ final class NodeRoutes {
     private final VirtualHosts hosts;
     private final Rates rates;
 
-    /** By their names: each sees other virtual hosts, whose rates are its own then. */
+    /** The rate keys by user name. Users see different virtual hosts, so each has its own rates. */
     private final Map<String, Object> askers = new ConcurrentHashMap<>();
 
     private NodeRoutes(ManagementContext inside) {
@@ -76,7 +76,7 @@ final class NodeRoutes {
                         "product_version", ManagementContext.version(),
                         "rates_mode", RATES_MODE,
                         "disable_stats", false,
-                        "enable_queue_totals", false, // in the place of other figures
+                        "enable_queue_totals", false, // true would replace other statistics
                         "cluster_name", hosts.parameters().clusterName(),
                         "node", inside.nodeName(),
                         "exchange_types",
@@ -91,7 +91,7 @@ final class NodeRoutes {
                                         .toList(),
                         "erlang_version", ProcessFigures.platform(),
                         "erlang_full_version", ProcessFigures.platform(),
-                        "statistics_db_event_queue", 0, // counts are asked for, not sent
+                        "statistics_db_event_queue", 0, // statistics are pulled, not queued
                         "message_stats",
                                 rates.add(
                                         inside.traffic(),
@@ -212,7 +212,7 @@ final class NodeRoutes {
                         "run_queue", inside.waitingTasks(),
                         "mem_used", ProcessFigures.heapBytes(),
                         "mem_limit", ProcessFigures.mostHeapBytes(),
-                        "mem_alarm", false, // publishers wait for the disk, never for memory
+                        "mem_alarm", false, // only disk alarms are reported
                         "disk_free", inside.freeBytes(),
                         "disk_free_limit", inside.settings().diskFreeLimitBytes(),
                         "disk_free_alarm", inside.hasAlarm(),
@@ -239,7 +239,7 @@ final class NodeRoutes {
         return row;
     }
 
-    /** RabbitMQ's plugins whose work is done here. */
+    /** Returns the RabbitMQ plugins whose features Mortise provides. */
     private List<String> plugins() {
         List<String> plugins = new ArrayList<>(PLUGINS);
         if (inside.broker().self().endpoints().stream()

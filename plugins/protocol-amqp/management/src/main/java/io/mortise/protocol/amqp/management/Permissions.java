@@ -23,13 +23,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * RabbitMQ's permissions as rules of the virtual host's tenant, and back: one that lets the user
- * in, and one with the regular expression for each of three rights, on queues and on exchanges. Who
- * may write to or read from {@code amq.topic} may do so with the topics that it shares with other
- * protocols.
+ * Converts between RabbitMQ's permissions and access rules of the virtual host's tenant. One rule
+ * admits the user, and each of the three permissions has a regular expression rule for queues and
+ * one for exchanges. Write or read permission on {@code amq.topic} also applies to the topics that
+ * it shares with other protocols.
  */
 final class Permissions {
-    /** Every topic but those that messages of other exchanges lie in. */
+    /** Matches every topic except those that store the messages of other exchanges. */
     private static final String SHARED_TOPICS = "^(?!amq\\.)";
 
     private static final List<Operation> RIGHTS =
@@ -53,7 +53,7 @@ final class Permissions {
         }
     }
 
-    /** All of a virtual host, in order of their users. */
+    /** Returns all permissions in a virtual host, sorted by user. */
     List<Permission> all(TenantId tenant) {
         Map<String, Map<Operation, String>> found = new TreeMap<>();
         for (AccessRule rule : access.rules(tenant)) {
@@ -83,9 +83,9 @@ final class Permissions {
     }
 
     /**
-     * Checks a permission that is to be put.
+     * Validates a permission before it is stored.
      *
-     * @throws IllegalArgumentException naming the fault
+     * @throws IllegalArgumentException if the permission is invalid
      */
     static void check(TenantId tenant, Permission permission) {
         PerlSyntax.check("configure", permission.configure());
@@ -95,7 +95,7 @@ final class Permissions {
     }
 
     /**
-     * Gives a user these rights and no others; blocks until it holds.
+     * Replaces a user's permission, and blocks until it is in effect.
      *
      * @throws IllegalArgumentException as {@link #check}
      */
@@ -106,12 +106,12 @@ final class Permissions {
                 .join();
     }
 
-    /** Takes a user's rights away; blocks until that holds. */
+    /** Removes a user's permission, and blocks until the change is in effect. */
     void remove(TenantId tenant, String user) {
         access.change(of(tenant, user), List.of()).toCompletableFuture().join();
     }
 
-    /** Which rules stand for a user's permission now. */
+    /** Returns the existing rules that represent a user's permission. */
     List<AccessRule> of(TenantId tenant, String user) {
         return access.rules(tenant).stream()
                 .filter(
@@ -143,7 +143,7 @@ final class Permissions {
                 && rule.effect() == Effect.ALLOW;
     }
 
-    /** What stands for a permission. */
+    /** Converts a permission to access rules. */
     static List<AccessRule> rules(TenantId tenant, Permission permission) {
         List<AccessRule> rules = new ArrayList<>();
         String user = permission.user();

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /policies} and {@code /operator-policies}. */
+/** The routes for {@code /policies} and {@code /operator-policies}. */
 final class PolicyRoutes {
     private final VirtualHosts hosts;
     private final Kind kind;
@@ -45,7 +45,7 @@ final class PolicyRoutes {
         return Listing.of(call.query(), rows);
     }
 
-    /** Those of a virtual host, as definitions have them too. */
+    /** Returns the policies of a virtual host, in the format of the API and of definitions. */
     static List<Map<String, @Nullable Object>> all(VirtualHosts hosts, TenantId tenant, Kind kind) {
         return hosts.of(tenant).policies().list(kind).stream().map(it -> row(it, tenant)).toList();
     }
@@ -69,7 +69,10 @@ final class PolicyRoutes {
         return Listing.columns(call.query(), row(policy, tenant));
     }
 
-    /** Policies are for those who make them; operators' are for administrators. */
+    /**
+     * Returns the policies to modify. Requires the policymaker tag, or administrator for operator
+     * policies.
+     */
     private Policies changed(Call call) {
         call.need(kind == Kind.POLICY ? Tag.POLICYMAKER : Tag.ADMINISTRATOR);
         return hosts.of(call.actor(hosts).tenant()).policies();
@@ -80,12 +83,12 @@ final class PolicyRoutes {
         return Answer.put(put(policies, kind, policy(call.variable("name"), call.body())));
     }
 
-    /** Blocks until it holds; whether it is new. */
+    /** Stores a policy, blocks until it is in effect, and returns true if it is new. */
     static boolean put(Policies policies, Kind kind, Policy policy) {
         return policies.put(kind, policy, Runnable::run).toCompletableFuture().join();
     }
 
-    /** One as a request or definitions have it. */
+    /** Parses a policy from a request or from definitions. */
     static Policy policy(String name, Fields body) {
         String pattern = body.text("pattern");
         if (!body.all().containsKey("definition")) {

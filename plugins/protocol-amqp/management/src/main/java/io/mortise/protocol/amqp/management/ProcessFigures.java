@@ -13,23 +13,23 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * What the broker's process takes of its machine, where RabbitMQ tells what Erlang's does: threads
- * are the nearest that there is to its processes.
+ * The resource usage of the JVM, reported where RabbitMQ reports that of the Erlang VM. Threads are
+ * reported in place of Erlang processes.
  */
 public final class ProcessFigures {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessFigures.class);
 
-    /** More threads than this no Linux has. */
+    /** The upper limit of threads on Linux. */
     private static final long MAX_THREADS = 4_194_304;
 
     private ProcessFigures() {}
 
-    /** Files and sockets that are open; -1 where the system does not say. */
+    /** Returns the number of open files and sockets, or -1 if unknown. */
     public static long openFiles() {
         return ofSystem("OpenFileDescriptorCount");
     }
 
-    /** How many may be. */
+    /** Returns the maximum number of open files and sockets, or -1 if unknown. */
     public static long mostFiles() {
         return ofSystem("MaxFileDescriptorCount");
     }
@@ -42,7 +42,7 @@ public final class ProcessFigures {
                                     new ObjectName("java.lang:type=OperatingSystem"), attribute);
             return value instanceof Long number ? number : -1;
         } catch (JMException e) {
-            LOG.debug("no {} on this system", attribute, e);
+            LOG.debug("The operating system attribute {} is not available", attribute, e);
             return -1;
         }
     }
@@ -74,7 +74,7 @@ public final class ProcessFigures {
         return runtime().getUptime();
     }
 
-    /** In milliseconds since 1970. */
+    /** Returns the start time of the process in milliseconds since the epoch. */
     public static long startMillis() {
         return runtime().getStartTime();
     }
@@ -83,7 +83,7 @@ public final class ProcessFigures {
         return ManagementFactory.getRuntimeMXBean();
     }
 
-    /** What stands in the place of Erlang's version. */
+    /** Returns the text that is reported as the Erlang version. */
     public static String platform() {
         return "Java " + Runtime.version();
     }

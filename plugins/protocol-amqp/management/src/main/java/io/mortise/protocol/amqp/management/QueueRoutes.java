@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** {@code /queues}. */
+/** The routes for {@code /queues}. */
 public final class QueueRoutes {
     private static final String REPLIES = "amq.rabbitmq.reply-to";
 
@@ -54,14 +54,14 @@ public final class QueueRoutes {
         for (TenantId tenant : call.hosts(hosts)) {
             all(hosts.of(tenant)).forEach(queue -> all.add(rows.of(queue, tenant)));
         }
-        // All are asked before the first is waited for.
+        // Request the counts of all queues before waiting for the first.
         return Listing.of(
                 call.query(),
                 all.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList(),
                 Supplier::get);
     }
 
-    /** In order of their names, without those that replies go to. */
+    /** Returns the queues sorted by name, without direct reply-to queues. */
     public static List<DeclaredQueue> all(VirtualHost host) {
         return host.queues().stream()
                 .filter(queue -> !queue.name().startsWith(REPLIES))
@@ -99,7 +99,7 @@ public final class QueueRoutes {
         return Answer.put(!there);
     }
 
-    /** A declaration as the API and definitions have it. */
+    /** Converts a queue in a request or in definitions to queue.declare. */
     static QueueDeclare declaration(String name, Fields body) {
         FieldTable arguments = Tables.of(body.object("arguments"));
         return new QueueDeclare(

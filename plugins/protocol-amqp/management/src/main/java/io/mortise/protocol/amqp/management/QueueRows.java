@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Queues as the API shows them. */
+/** Converts queues to their JSON representation in the API. */
 final class QueueRows {
     private final ManagementContext inside;
     private final Rates rates;
@@ -35,7 +35,7 @@ final class QueueRows {
         this.flows = new Rates(inside.context().clock());
     }
 
-    /** Completes with what creates the row, or with null if the queue was deleted meanwhile. */
+    /** Completes with a supplier of the row, or with null if the queue was deleted meanwhile. */
     CompletableFuture<@Nullable Supplier<Map<String, @Nullable Object>>> of(
             DeclaredQueue queue, TenantId tenant) {
         return Totals.counts(queue, inside.hosts().of(tenant))
@@ -58,7 +58,7 @@ final class QueueRows {
                         "node", inside.nodeName(),
                         "state", "running",
                         "consumers", counts.consumers());
-        if (type != QueueType.CLASSIC) { // RabbitMQ has these on several nodes
+        if (type != QueueType.CLASSIC) { // RabbitMQ replicates these types
             row.put("leader", inside.nodeName());
             row.put("members", List.of(inside.nodeName()));
             row.put("online", List.of(inside.nodeName()));
@@ -75,7 +75,7 @@ final class QueueRows {
         messages.put("messages_unacknowledged", counts.inFlight());
         rates.add(queue, row, messages);
         row.put("messages_dlx", counts.dead());
-        row.put("messages_persistent", messages.get("messages")); // each is on the log
+        row.put("messages_persistent", messages.get("messages")); // every message is in the log
         addBytes(row, counts);
         if (counts.oldestMillis() >= 0) {
             row.put("head_message_timestamp", counts.oldestMillis() / 1000);
@@ -99,12 +99,15 @@ final class QueueRows {
         return policy == null ? null : policy.name();
     }
 
-    /** Exact where the queue has a limit for them, otherwise by what a message has on average. */
+    /**
+     * Adds the byte counts. They are estimated from the mean size unless the queue has a byte
+     * limit.
+     */
     private static void addBytes(Map<String, @Nullable Object> row, QueueCounts counts) {
         long mean = counts.meanBytes();
         long waiting = counts.ready() + counts.delayed();
         if (mean < 0 && waiting + counts.inFlight() > 0) {
-            return; // nobody has seen one
+            return; // the mean message size is unknown
         }
         long ready = counts.readyBytes() >= 0 ? counts.readyBytes() : waiting * mean;
         long unacknowledged = counts.inFlight() * mean;
@@ -114,7 +117,7 @@ final class QueueRows {
         row.put("message_bytes_persistent", Math.max(0, ready) + Math.max(0, unacknowledged));
     }
 
-    /** When something last happened to it: a message came or went, or somebody asked for it. */
+    /** Returns the time of the queue's last activity: a publish, a delivery or a client request. */
     private String idleSince(DeclaredQueue queue, QueueCounts counts) {
         long nanos = inside.context().clock().nanoTime() - queue.usedNanos();
         long used = inside.context().clock().wallMillis() - TimeUnit.NANOSECONDS.toMillis(nanos);

@@ -12,8 +12,8 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How fast counts grow. A sample of them is taken when somebody asks, at most every five seconds;
- * rates are those between the last two. Any thread.
+ * Computes the rates of counters. Counters are sampled on request, at most every five seconds, and
+ * a rate is computed from the last two samples. Thread-safe.
  */
 final class Rates {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -47,9 +47,10 @@ final class Rates {
     }
 
     /**
-     * Puts counts into an object, and beside each its rate, as RabbitMQ's {@code NAME_details}.
+     * Adds counts to a JSON object, each with its rate in RabbitMQ's {@code NAME_details}.
      *
-     * @param whose they are; always the same counts in the same order
+     * @param whose the key of the samples; it must always be used with the same counts in the same
+     *     order
      */
     Map<String, @Nullable Object> add(
             Object whose, Map<String, @Nullable Object> json, Map<String, Long> counts) {

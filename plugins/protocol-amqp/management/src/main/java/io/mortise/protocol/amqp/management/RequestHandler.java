@@ -39,8 +39,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Answers the requests of one connection, one after the other: reading stops while one is worked
- * on, aside from the event loop, and until its response is sent.
+ * Handles the requests of one HTTP connection sequentially. Each request is processed outside the
+ * event loop, and reading pauses until its response is sent.
  */
 final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
@@ -93,7 +93,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    /** The turn lasts until the response counts as unsent, so that the next request sees it. */
+    /**
+     * Runs a request. Its permit is held until the response counts as unsent, so the next request
+     * sees that memory.
+     */
     private void run(
             ChannelHandlerContext context,
             LoginGate.Verdict verdict,
@@ -156,9 +159,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /**
-     * What a failure is answered with.
+     * Converts a failure to an error response.
      *
-     * @param what failed, for the log
+     * @param what the failed operation, for the log
      */
     static Answer refused(String what, RuntimeException failure) {
         Throwable cause =
@@ -171,7 +174,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             case RefusedException e -> of(e).answer();
             case IllegalArgumentException e -> ApiException.badRequest(e.getMessage()).answer();
             default -> {
-                LOG.error("{} failed", what, cause);
+                LOG.error("Management operation {} failed unexpectedly", what, cause);
                 yield new ApiException(500, "internal_error", "see the broker's log").answer();
             }
         };

@@ -6,7 +6,7 @@ import io.netty.channel.EventLoop;
 
 import java.net.InetSocketAddress;
 
-/** Answers requests, aside from event loops: it may block. */
+/** Answers HTTP requests. It runs outside the event loops and may block. */
 public interface Responder {
     /**
      * Authenticates a request before its body is read. An exception becomes an error response.
@@ -15,7 +15,7 @@ public interface Responder {
      */
     Action admit(Request request, InetSocketAddress remote, EventLoop loop);
 
-    /** The work of an admitted request. */
+    /** Produces the response to an admitted request. */
     @FunctionalInterface
     interface Action {
         /** Answers the request. An exception becomes an error response. */

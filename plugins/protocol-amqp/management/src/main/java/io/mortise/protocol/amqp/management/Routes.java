@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Which handler answers a method and path below {@code /api}. Immutable once it serves. */
+/**
+ * Maps an HTTP method and a path below {@code /api} to a handler. It is not modified once it serves
+ * requests.
+ */
 final class Routes {
     private final List<Route> routes = new ArrayList<>();
 
@@ -19,14 +22,18 @@ final class Routes {
     @FunctionalInterface
     interface Handler {
         /**
-         * @return an {@link Answer}, or the body of a good one
-         * @throws ApiException what is wrong with the request
+         * Handles the request.
+         *
+         * @return an {@link Answer}, or the body of a 200 response
+         * @throws ApiException if the request is refused
          */
         @Nullable Object answer(Call call);
     }
 
     /**
-     * @param path segments; one in braces is a variable
+     * A method and path pattern with its handler.
+     *
+     * @param path the segments; a segment in braces is a variable
      */
     private record Route(String method, String[] path, Handler handler) {
         boolean fits(String[] segments, Map<String, String> variables) {
@@ -45,25 +52,25 @@ final class Routes {
     }
 
     /**
-     * What a request goes to.
+     * The route that matches a request.
      *
-     * @param variables of the path, decoded
+     * @param variables the decoded path variables
      */
     record Found(Handler handler, Map<String, String> variables) {}
 
-    /** Adds a route; the first that fits answers. */
+    /** Adds a route. The first matching route handles a request. */
     void add(String method, String path, Handler handler) {
         routes.add(new Route(method, path.substring(1).split("/"), handler));
     }
 
-    /** The same for a list, and for those of it that are in one virtual host. */
+    /** Adds the GET routes of a list, for all virtual hosts and for a single one. */
     void list(String path, Handler handler) {
         add("GET", path, handler);
         add("GET", path + "/{vhost}", handler);
     }
 
     /**
-     * Finds what answers.
+     * Finds the route of a request.
      *
      * @param path still encoded, below {@code /api}
      * @throws ApiException 404 or 405
@@ -90,7 +97,7 @@ final class Routes {
                 405, "method_not_allowed", method + " is not allowed here; allowed: " + others);
     }
 
-    /** RFC 3986, 2.1. Unlike in a query, a plus is a plus. */
+    /** Percent-decodes a path segment (RFC 3986, 2.1). Unlike in a query, a plus is not a space. */
     static String decode(String segment) {
         if (segment.indexOf('%') < 0) {
             return segment;
@@ -103,7 +110,7 @@ final class Routes {
                 int high = i + 2 < in.length ? Character.digit(in[i + 1], 16) : -1;
                 int low = high < 0 ? -1 : Character.digit(in[i + 2], 16);
                 if (low < 0) {
-                    throw ApiException.badRequest("'" + segment + "' is badly encoded");
+                    throw ApiException.badRequest("'" + segment + "' has invalid percent-encoding");
                 }
                 out[length++] = (byte) (high << 4 | low);
                 i += 2;

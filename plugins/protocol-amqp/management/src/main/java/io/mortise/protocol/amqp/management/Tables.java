@@ -12,11 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Arguments and headers as JSON, and back. */
+/** Converts field tables (arguments and headers) to and from JSON. */
 final class Tables {
     private Tables() {}
 
-    /** Whole numbers become {@code long}s, as RabbitMQ has them. */
+    /** Converts a JSON object to a field table. Integers become {@code long}s, as in RabbitMQ. */
     static FieldTable of(Map<String, @Nullable Object> json) {
         return FieldTable.of(json);
     }

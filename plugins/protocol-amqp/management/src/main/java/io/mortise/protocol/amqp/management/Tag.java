@@ -14,23 +14,23 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a user may do in management: RabbitMQ's tags, each of which is a rule on the cluster's
- * resource {@code management}.
+ * RabbitMQ's user tags, which control access to the management API. Each is stored as an access
+ * rule on the cluster resource {@code management}.
  */
 enum Tag {
-    /** Everything. */
+    /** Allows all management operations. */
     ADMINISTRATOR(Operation.ALL, Operation.ALTER),
-    /** Sees all virtual hosts, connections and nodes. */
+    /** Allows viewing all virtual hosts, connections and nodes. */
     MONITORING(Operation.DESCRIBE, Operation.DESCRIBE),
-    /** Sets policies of its virtual hosts. */
+    /** Allows setting policies in the user's virtual hosts. */
     POLICYMAKER(Operation.ALTER_CONFIGS, Operation.ALTER_CONFIGS),
-    /** Sees and changes what it may as a client, too. */
+    /** Allows viewing and changing the resources that the user may access as a client. */
     MANAGEMENT(Operation.DESCRIBE_CONFIGS, Operation.DESCRIBE_CONFIGS);
 
-    /** The resource that the rules speak of. */
+    /** The name of the cluster resource in the rules for tags. */
     static final String RESOURCE = "management";
 
-    /** Before the name of a tag that opens nothing here. */
+    /** The resource prefix for tags that grant no access to the management API. */
     private static final String OTHERS = VirtualHosts.TAG;
 
     private final Operation granted;
@@ -45,7 +45,7 @@ enum Tag {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** What the rules are asked about. */
+    /** Returns the operation that a user must be allowed in order to have this tag. */
     Operation needed() {
         return needed;
     }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /topic-permissions}. */
+/** The routes for {@code /topic-permissions}. */
 final class TopicPermissionRoutes {
     private final VirtualHosts hosts;
     private final UserStore users;
@@ -35,7 +35,9 @@ final class TopicPermissionRoutes {
         routes.add("DELETE", "/topic-permissions/{vhost}/{user}/{exchange}", it::delete);
     }
 
-    /** Those of a virtual host, as definitions have them too. */
+    /**
+     * Returns the topic permissions of a virtual host, in the format of the API and of definitions.
+     */
     static List<Map<String, @Nullable Object>> all(VirtualHosts hosts, TenantId tenant) {
         return hosts.of(tenant).topicPermissions().all().stream()
                 .map(
@@ -49,13 +51,13 @@ final class TopicPermissionRoutes {
                 .toList();
     }
 
-    /** One of a user, as a request or definitions have it. */
+    /** Parses a user's topic permission from a request or from definitions. */
     static TopicPermission of(String user, Fields fields) {
         return new TopicPermission(
                 user, fields.text("exchange"), fields.text("write"), fields.text("read"));
     }
 
-    /** Takes a user's away in a virtual host; blocks until that holds. */
+    /** Removes a user's topic permissions in a virtual host, and blocks until that is in effect. */
     static void clear(TopicPermissions permissions, String user) {
         for (TopicPermission permission : permissions.all()) {
             if (permission.user().equals(user)) {

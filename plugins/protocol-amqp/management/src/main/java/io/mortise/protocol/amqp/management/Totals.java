@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Counts of queues, and sums over those of virtual hosts. */
+/** Message counts of single queues, and their sums over virtual hosts. */
 public final class Totals {
     private Totals() {}
 
-    /** How a queue stands; null if it was deleted meanwhile. */
+    /** Completes with the counts of a queue, or with null if it was deleted meanwhile. */
     public static CompletableFuture<@Nullable QueueCounts> counts(
             DeclaredQueue queue, VirtualHost host) {
         return queue.queue()
@@ -33,7 +33,7 @@ public final class Totals {
                 .toCompletableFuture();
     }
 
-    /** Messages by what becomes of them; blocks. */
+    /** Returns the total, ready and unacknowledged message counts of the virtual hosts. Blocks. */
     static Map<String, Long> messages(VirtualHosts hosts, List<TenantId> tenants) {
         List<CompletableFuture<@Nullable QueueCounts>> counts = new ArrayList<>();
         for (TenantId tenant : tenants) {

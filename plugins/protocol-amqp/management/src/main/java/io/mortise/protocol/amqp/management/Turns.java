@@ -8,15 +8,15 @@ import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 
 /**
- * Makes the requests of a listener take turns that need much heap while they run. Each kind of
- * request has its own turns: getting messages may wait for memory that large bodies hold, and
- * neither must hold up monitoring. Any thread.
+ * Limits how many memory-intensive requests of a listener run concurrently. Each kind of request
+ * has its own semaphore, because getting messages may wait for memory that large bodies hold, and
+ * neither may delay monitoring. Thread-safe.
  */
 final class Turns {
     private static final Pattern GET_MESSAGES = Pattern.compile("/+api/queues/[^?]*/get/?(\\?.*)?");
     private static final Pattern CHECKS = Pattern.compile("/+api/(health|aliveness-test).*");
 
-    /** The messages of the largest response as bytes and as text. */
+    /** The heap that the messages of the largest response need, as bytes and as text. */
     private static final int MESSAGES_MEGABYTES = 96;
 
     private static final int VIEW_MEGABYTES = 48;

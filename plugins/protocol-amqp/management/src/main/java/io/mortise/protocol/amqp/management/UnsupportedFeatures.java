@@ -7,7 +7,8 @@ import io.mortise.protocol.amqp.host.VirtualHosts;
 import java.util.List;
 
 /**
- * What RabbitMQ has and Mortise has not: lists are empty, and changes are refused with a reason.
+ * The routes for RabbitMQ features that Mortise does not support. Lists are empty, and changes are
+ * refused with a reason.
  */
 final class UnsupportedFeatures {
     private UnsupportedFeatures() {}
@@ -21,7 +22,7 @@ final class UnsupportedFeatures {
                     return List.of();
                 });
         routes.add("GET", "/parameters/{component}/{vhost}", _ -> List.of());
-        // As RabbitMQ answers for a component that no plugin brought along.
+        // RabbitMQ gives this response for a component that no plugin provides.
         routes.add(
                 "PUT",
                 "/parameters/{component}/{vhost}/{name}",

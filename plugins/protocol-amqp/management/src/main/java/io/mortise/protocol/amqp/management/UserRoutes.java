@@ -18,7 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** {@code /users}, {@code /permissions}, {@code /whoami} and {@code /auth}. */
+/** The routes for {@code /users}, {@code /permissions}, {@code /whoami} and {@code /auth}. */
 final class UserRoutes {
     private static final int SALT_BYTES = 4;
 
@@ -57,7 +57,7 @@ final class UserRoutes {
         return Json.object("name", call.caller().name(), "tags", call.caller().tags());
     }
 
-    /** As {@code password_hash} wants it. */
+    /** Hashes a password in the format of {@code password_hash}. */
     private Object hash(Call call) {
         byte[] salt = new byte[SALT_BYTES];
         inside.context().random().nextBytes(salt);
@@ -69,7 +69,7 @@ final class UserRoutes {
             System.arraycopy(hash, 0, both, SALT_BYTES, hash.length);
             return Json.object("ok", Base64.getEncoder().encodeToString(both));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
         }
     }
 
@@ -170,7 +170,9 @@ final class UserRoutes {
         return Answer.put(!there);
     }
 
-    /** The virtual host that a user is given a right in; both must be there. */
+    /**
+     * Returns the virtual host of a permission request. The virtual host and the user must exist.
+     */
     static TenantId permitted(Call call, VirtualHosts hosts, UserStore users) {
         TenantId tenant = VirtualHosts.tenant(call.variable("vhost"));
         boolean user = users.find(TenantId.DEFAULT, call.variable("user")) != null;

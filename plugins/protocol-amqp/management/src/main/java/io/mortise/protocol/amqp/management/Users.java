@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The broker's users as RabbitMQ shows them. A hash of RabbitMQ's is kept as {@code
- * ALGORITHM$HASH}, until the user logs in; our own are shown with the algorithm {@value #OURS}.
+ * Manages the broker's users in RabbitMQ's representation. A RabbitMQ password hash is stored as
+ * {@code ALGORITHM$HASH} until the user logs in. The broker's own hashes are reported with the
+ * algorithm {@value #OURS}.
  */
 final class Users {
     private static final String OURS = "mortise";
@@ -76,19 +77,19 @@ final class Users {
     }
 
     /**
-     * Adds or changes a user; blocks until that holds.
+     * Adds or changes a user, and blocks until the change is in effect.
      *
-     * @throws ApiException what is wrong with it
+     * @throws ApiException if the body is invalid
      */
     void put(String name, Fields body) {
         change(name, body, true).run();
     }
 
     /**
-     * What adds or changes a user, once it is run; blocks until that holds.
+     * Validates a user and returns a blocking task that adds or changes it.
      *
-     * @param withGuest whether the broker's first user is accompanied by the {@link Guest}
-     * @throws ApiException what is wrong with it
+     * @param withGuest whether the {@link Guest} is created with the broker's first user
+     * @throws ApiException if the body is invalid
      */
     Runnable change(String name, Fields body, boolean withGuest) {
         List<AccessRule> wanted = new ArrayList<>();
@@ -132,7 +133,9 @@ final class Users {
             String encoded = access.encode(password.getBytes(StandardCharsets.UTF_8));
             if (encoded == null) {
                 throw new ApiException(
-                        503, "unavailable", "no plugin that keeps passwords is started");
+                        503,
+                        "unavailable",
+                        "cannot store the password: no plugin that stores passwords is running");
             }
             return encoded;
         }
@@ -143,7 +146,7 @@ final class Users {
         } else if (algorithm != null && !THEIRS.contains(algorithm)) {
             throw ApiException.badRequest("hashing algorithm '" + algorithm + "' is not known");
         }
-        // Without any it is a user who cannot log in by password.
+        // A user without a hash cannot log in with a password.
         return (algorithm == null ? SHA256 : algorithm) + "$" + (hash == null ? "" : hash);
     }
 

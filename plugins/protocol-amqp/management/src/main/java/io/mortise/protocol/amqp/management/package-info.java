@@ -1,16 +1,16 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * RabbitMQ's management API over HTTP: what its command line, exporters and Terraform providers
- * speak. What changes exchanges, queues and messages goes through the plugin's own handlers, as a
- * client's methods do.
+ * RabbitMQ's HTTP management API, as used by its command line tool, exporters and Terraform
+ * providers. Changes to exchanges, queues and messages go through the same handlers as the methods
+ * of AMQP clients.
  *
- * <p>The API is a listener of this plugin and no plugin of its own, since plugins know nothing of
- * each other, and exchanges and connections are this one's. Calling what lies behind the handlers
- * would mean a second copy of their checks and reply texts. An import of definitions acts as a
- * client that may do everything: RabbitMQ asks an administrator for no other rights. The HTTP
- * server is not shared with admin-http: it is some sixty lines, which would have to be in the SPI
- * or in a library that each bundle carries.
+ * <p>The API is a listener of this plugin, not a separate plugin, because plugins cannot access
+ * each other and this plugin owns the exchanges and connections. Bypassing the handlers would
+ * duplicate their checks and reply texts. A definitions import acts as an unrestricted client,
+ * because RabbitMQ requires no further permissions of an administrator. The HTTP server is not
+ * shared with admin-http: its roughly sixty lines would have to be in the SPI or in a library that
+ * each bundle embeds.
  */
 @NullMarked
 package io.mortise.protocol.amqp.management;

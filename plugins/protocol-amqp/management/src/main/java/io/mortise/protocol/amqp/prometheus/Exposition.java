@@ -7,25 +7,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Writes metrics as Prometheus reads them: its text format, 0.0.4. */
+/** Writes metrics in the Prometheus text format, version 0.0.4. */
 final class Exposition {
     private final StringBuilder out = new StringBuilder(16 * 1024);
     private final Set<String> begun = new HashSet<>();
 
-    /** What a metric does. */
+    /** The Prometheus metric types. */
     enum Type {
-        /** Only grows; its name ends in {@code _total}. */
+        /** A value that only increases. Its name ends in {@code _total}. */
         COUNTER,
         GAUGE,
         HISTOGRAM,
-        /** Says something by its labels. */
+        /** A metric whose information is in its labels. */
         UNTYPED
     }
 
     /**
-     * Begins a metric: all its samples follow.
+     * Begins a metric, whose samples must follow.
      *
-     * @return false if it was there already
+     * @return false if the metric was already written
      */
     boolean begin(String name, Type type, String help) {
         if (!begun.add(name)) {
@@ -40,14 +40,14 @@ final class Exposition {
     /**
      * Writes one sample.
      *
-     * @param labels names and values in turn
+     * @param labels alternating names and values
      */
     void sample(String name, List<String> labels, long value) {
         name(name, labels);
         out.append(value).append('\n');
     }
 
-    /** The same of one that is not counted. */
+    /** Writes one sample with a floating-point value. */
     void sample(String name, List<String> labels, double value) {
         if (value == Math.rint(value) && Math.abs(value) < 1e15) {
             sample(name, labels, (long) value);

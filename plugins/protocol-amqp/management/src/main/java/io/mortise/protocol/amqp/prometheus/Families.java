@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** What is told of queues, channels and connections, in RabbitMQ's families. */
+/** The metrics of queues, channels and connections, grouped into RabbitMQ's metric families. */
 final class Families {
     static final Map<String, List<Metric<QueueState>>> OF_QUEUES = new LinkedHashMap<>();
     static final Map<String, List<Metric<ChannelState>>> OF_CHANNELS = new LinkedHashMap<>();
@@ -20,7 +20,7 @@ final class Families {
 
     private Families() {}
 
-    /** A queue as it was found. */
+    /** A snapshot of a queue. */
     record QueueState(String virtualHost, String name, QueueCounts counts, Flow flow) {
         List<String> labels() {
             return List.of("vhost", virtualHost, "queue", name);
@@ -42,9 +42,9 @@ final class Families {
     }
 
     /**
-     * A channel as it was found.
+     * A snapshot of a channel.
      *
-     * @param flow by {@link Step}
+     * @param flow the message counts, indexed by {@link Step}
      */
     record ChannelState(
             String name,
@@ -61,7 +61,7 @@ final class Families {
         }
     }
 
-    /** A connection as it was found. */
+    /** A snapshot of a connection. */
     record ConnectionState(
             String name, int channels, long received, long sent, long reads, long writes) {
         List<String> labels() {
@@ -99,19 +99,19 @@ final class Families {
                                 it -> it.ready() + it.counts.inFlight() + it.counts.dead()),
                         Metric.gauge(
                                 "queue_messages_bytes",
-                                "Payloads of messages that wait or are with consumers",
+                                "Payload bytes of ready and unacknowledged messages",
                                 it -> it.readyBytes() + it.bytes(it.counts.inFlight())),
                         Metric.gauge(
                                 "queue_messages_ready_bytes",
-                                "Payloads of messages that wait for a consumer",
+                                "Payload bytes of ready messages",
                                 QueueState::readyBytes),
                         Metric.gauge(
                                 "queue_messages_unacked_bytes",
-                                "Payloads of messages that consumers have",
+                                "Payload bytes of unacknowledged messages",
                                 it -> it.bytes(it.counts.inFlight())),
                         Metric.gauge(
                                 "queue_head_message_timestamp",
-                                "When the first message that waits was published",
+                                "Publish time of the first ready message",
                                 it ->
                                         it.counts.oldestMillis() < 0
                                                 ? Double.NaN
@@ -143,7 +143,7 @@ final class Families {
                                 it -> it.acknowledgementsUncommitted),
                         Metric.gauge(
                                 "channel_prefetch",
-                                "Most unacknowledged messages of a channel; 0: any number",
+                                "Prefetch limit of a channel; 0 means unlimited",
                                 it -> it.prefetch)));
         OF_CHANNELS.put(
                 "channel_exchange_metrics",
@@ -152,11 +152,11 @@ final class Families {
                         ofChannel("messages_confirmed_total", "Messages confirmed", Step.CONFIRMED),
                         ofChannel(
                                 "messages_unroutable_returned_total",
-                                "Messages returned, because no queue was there for them",
+                                "Unroutable messages returned to the publisher",
                                 Step.RETURNED),
                         ofChannel(
                                 "messages_unroutable_dropped_total",
-                                "Messages dropped, because no queue was there for them",
+                                "Unroutable messages dropped",
                                 Step.DROPPED)));
         OF_CHANNELS.put(
                 "channel_queue_metrics",
@@ -176,11 +176,11 @@ final class Families {
                 List.of(
                         Metric.counter(
                                 "connection_incoming_packets_total",
-                                "How often something was received",
+                                "Socket reads",
                                 it -> it.reads),
                         Metric.counter(
                                 "connection_outgoing_packets_total",
-                                "How often something was sent",
+                                "Socket writes",
                                 it -> it.writes),
                         Metric.gauge(
                                 "connection_channels",
@@ -188,33 +188,36 @@ final class Families {
                                 it -> it.channels)));
     }
 
-    /** RabbitMQ tells it twice: by channel and exchange, and by exchange. Here a queue knows it. */
+    /**
+     * Adds a family for the messages published to a queue. RabbitMQ has one by channel and exchange
+     * and one by exchange; here both report the queue's count.
+     */
     private static void arrived(String family, String name) {
         OF_QUEUES.put(
                 family,
                 List.of(
                         Metric.counter(
-                                name, "Messages that came to a queue", it -> it.counts.arrived())));
+                                name, "Messages published to a queue", it -> it.counts.arrived())));
     }
 
     private static Metric<ChannelState> ofChannel(String name, String help, Step step) {
         return Metric.counter("channel_" + name, help, it -> it.flow.get(step.ordinal()));
     }
 
-    /** What went to consumers, of a queue or on a channel. */
+    /** Returns the delivery metrics of a queue or a channel. */
     private static <T> List<Metric<T>> outgoing(
             String of, Function<T, ToDoubleFunction<Step>> counts) {
         return List.of(
                 outgoing(
                         of,
                         "_get_ack_total",
-                        "Taken by basic.get to acknowledge",
+                        "Messages fetched by basic.get with manual acknowledgement",
                         Step.TAKEN,
                         counts),
                 outgoing(
                         of,
                         "_get_total",
-                        "Taken by basic.get for good",
+                        "Messages fetched by basic.get with automatic acknowledgement",
                         Step.TAKEN_SETTLED,
                         counts),
                 outgoing(

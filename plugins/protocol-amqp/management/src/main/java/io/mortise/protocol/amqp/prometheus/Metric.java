@@ -9,10 +9,10 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One metric of things that there are many of.
+ * A metric that has one value for each queue, channel or connection.
  *
- * @param name without its prefix
- * @param value of one thing; NaN if nobody knows
+ * @param name the name without its prefix
+ * @param value returns the value for one object, or NaN if it is unknown
  */
 record Metric<T>(String name, Type type, String help, ToDoubleFunction<T> value) {
     static <T> Metric<T> gauge(String name, String help, ToDoubleFunction<T> value) {
@@ -23,7 +23,7 @@ record Metric<T>(String name, Type type, String help, ToDoubleFunction<T> value)
         return new Metric<>(name, Type.COUNTER, help, value);
     }
 
-    /** Writes a sample for each thing. */
+    /** Writes a sample for each object. */
     void each(Exposition out, String prefix, List<T> all, Function<T, List<String>> labels) {
         if (out.begin(prefix + name, type, help)) {
             for (T each : all) {
@@ -35,7 +35,7 @@ record Metric<T>(String name, Type type, String help, ToDoubleFunction<T> value)
         }
     }
 
-    /** Writes one sample, the sum of all; there is none of times. */
+    /** Writes the sum over all objects as one sample. Timestamp metrics are skipped. */
     void sum(Exposition out, String prefix, List<T> all) {
         if (!name.endsWith("_timestamp") && out.begin(prefix + name, type, help)) {
             double sum = 0;

@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * {@code /metrics} with sums, {@code /metrics/per-object}, and {@code /metrics/detailed} with
- * chosen families. Whoever asks from this machine need not log in, as with RabbitMQ; others
- * monitor.
+ * Serves {@code /metrics} with aggregated values, {@code /metrics/per-object}, and {@code
+ * /metrics/detailed} with selected families. As in RabbitMQ, requests from this machine need no
+ * login; other callers need the monitoring tag.
  */
 final class MetricsResponder implements Responder {
     private static final String FORMAT = "text/plain; version=0.0.4; charset=utf-8";
@@ -51,7 +51,8 @@ final class MetricsResponder implements Responder {
             case "/metrics" -> text(200, new Scrape(inside).all(false));
             case "/metrics/per-object" -> text(200, new Scrape(inside).all(true));
             case "/metrics/detailed" -> detailed(uri.parameters());
-            default -> text(404, "there are /metrics, /metrics/per-object and /metrics/detailed");
+            default ->
+                    text(404, "not found; use /metrics, /metrics/per-object or /metrics/detailed");
         };
     }
 

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listener that Prometheus asks. Clients are served whether it can be opened or not. */
+/** The listener that Prometheus scrapes. AMQP clients are served even if it cannot be opened. */
 public final class MetricsServer implements AutoCloseable {
-    /** Its name in mortise.yaml. */
+    /** The listener's name in mortise.yaml. */
     public static final String LISTENER = "amqp-prometheus";
 
     private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
@@ -25,7 +25,10 @@ public final class MetricsServer implements AutoCloseable {
         try {
             open = new HttpListener(inside.context(), LISTENER, PORT, new MetricsResponder(inside));
         } catch (RefusedException e) {
-            LOG.warn("RabbitMQ's metrics are not served: {}", e.refusal().message());
+            LOG.warn(
+                    "Cannot open the listener for RabbitMQ's Prometheus metrics; AMQP clients are"
+                            + " not affected: {}",
+                    e.refusal().message());
         }
         this.listener = open;
     }

@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/** What there is one of: this node, and counts of everything that went through it. */
+/** The metrics of this node and its global message counters. */
 final class NodeMetrics {
     private static final String PREFIX = "rabbitmq_";
     private static final List<String> PROTOCOL = List.of("protocol", "amqp091");
@@ -31,9 +31,9 @@ final class NodeMetrics {
     }
 
     /**
-     * Who this is.
+     * Writes the build and identity metrics.
      *
-     * @param endpoint what was asked for
+     * @param endpoint the name of the requested endpoint
      */
     void identity(Exposition out, String endpoint) {
         String name = PREFIX + "build_info";
@@ -60,9 +60,9 @@ final class NodeMetrics {
     }
 
     /**
-     * The families of a node.
+     * Writes the node's metric families.
      *
-     * @param wanted asked with each name
+     * @param wanted selects the families by name
      */
     void families(Exposition out, String prefix, Predicate<String> wanted) {
         if (wanted.test("connection_churn_metrics")) {
@@ -86,7 +86,7 @@ final class NodeMetrics {
                     out,
                     prefix,
                     "disk_space_available_bytes",
-                    "Free on the fullest disk of messages",
+                    "Free bytes on the fullest disk that stores messages",
                     inside.freeBytes());
             gauge(out, prefix, "erlang_processes_used", "Threads", ProcessFigures.threads());
             out.begin(
@@ -94,24 +94,29 @@ final class NodeMetrics {
             out.sample(prefix + "erlang_gc_runs_total", List.of(), ProcessFigures.collections());
         }
         if (wanted.test("node_metrics")) {
-            gauge(out, prefix, "process_max_fds", "Most open files", ProcessFigures.mostFiles());
+            gauge(
+                    out,
+                    prefix,
+                    "process_max_fds",
+                    "Maximum number of open files",
+                    ProcessFigures.mostFiles());
             gauge(
                     out,
                     prefix,
                     "resident_memory_limit_bytes",
-                    "Largest heap",
+                    "Maximum heap size",
                     ProcessFigures.mostHeapBytes());
             gauge(
                     out,
                     prefix,
                     "disk_space_available_limit_bytes",
-                    "With less free, publishers wait",
+                    "Free bytes below which publishers are blocked",
                     inside.settings().diskFreeLimitBytes());
             gauge(
                     out,
                     prefix,
                     "erlang_processes_limit",
-                    "Most threads",
+                    "Maximum number of threads",
                     ProcessFigures.mostThreads());
             gauge(
                     out,
@@ -120,7 +125,7 @@ final class NodeMetrics {
                     "Tasks that wait for an event loop",
                     inside.waitingTasks());
             String uptime = prefix + "erlang_uptime_seconds";
-            out.begin(uptime, Type.GAUGE, "Since the start of the process");
+            out.begin(uptime, Type.GAUGE, "Seconds since the process started");
             out.sample(uptime, List.of(), ProcessFigures.uptimeMillis() / 1000.0);
         }
         if (wanted.test("auth_attempt_metrics")) {
@@ -148,7 +153,7 @@ final class NodeMetrics {
         out.sample(name, labels, value);
     }
 
-    /** Of each protocol, and type of queue: only in whole. */
+    /** Writes the global counters by protocol and queue type. */
     void global(Exposition out, int publishers, int consumers) {
         Flow published = traffic.published();
         ofProtocol(out, "messages_received", "Published", published.of(Step.PUBLISHED));
@@ -158,19 +163,42 @@ final class NodeMetrics {
                 "Published on channels with confirms",
                 published.of(Step.PUBLISHED_TO_CONFIRM));
         ofProtocol(out, "messages_confirmed", "Confirmed", published.of(Step.CONFIRMED));
-        ofProtocol(out, "messages_routed", "Routed, once a queue", published.of(Step.ROUTED));
         ofProtocol(
-                out, "messages_unroutable_dropped", "Without a queue", published.of(Step.DROPPED));
+                out,
+                "messages_routed",
+                "Messages routed, counted once for each queue",
+                published.of(Step.ROUTED));
+        ofProtocol(
+                out,
+                "messages_unroutable_dropped",
+                "Unroutable messages dropped",
+                published.of(Step.DROPPED));
         ofProtocol(
                 out,
                 "messages_unroutable_returned",
-                "Returned, without a queue",
+                "Unroutable messages returned to the publisher",
                 published.of(Step.RETURNED));
         ofTypes(out, "messages_delivered", "Sent to clients", Flow::handedOut);
-        ofTypes(out, "messages_delivered_consume_manual_ack", "To acknowledge", Step.DELIVERED);
-        ofTypes(out, "messages_delivered_consume_auto_ack", "For good", Step.DELIVERED_SETTLED);
-        ofTypes(out, "messages_delivered_get_manual_ack", "basic.get, to acknowledge", Step.TAKEN);
-        ofTypes(out, "messages_delivered_get_auto_ack", "basic.get, for good", Step.TAKEN_SETTLED);
+        ofTypes(
+                out,
+                "messages_delivered_consume_manual_ack",
+                "Messages delivered with manual acknowledgement",
+                Step.DELIVERED);
+        ofTypes(
+                out,
+                "messages_delivered_consume_auto_ack",
+                "Messages delivered with automatic acknowledgement",
+                Step.DELIVERED_SETTLED);
+        ofTypes(
+                out,
+                "messages_delivered_get_manual_ack",
+                "Messages fetched by basic.get with manual acknowledgement",
+                Step.TAKEN);
+        ofTypes(
+                out,
+                "messages_delivered_get_auto_ack",
+                "Messages fetched by basic.get with automatic acknowledgement",
+                Step.TAKEN_SETTLED);
         ofTypes(out, "messages_get_empty", "basic.get that found nothing", Step.FOUND_EMPTY);
         ofTypes(out, "messages_redelivered", "Sent again", Step.REDELIVERED);
         ofTypes(out, "messages_acknowledged", "Acknowledged", Step.ACKNOWLEDGED);
@@ -202,7 +230,7 @@ final class NodeMetrics {
     private void sizes(Exposition out) {
         String name = PREFIX + "message_size_bytes";
         Sizes sizes = traffic.sizes();
-        out.begin(name, Type.HISTOGRAM, "Payloads of published messages");
+        out.begin(name, Type.HISTOGRAM, "Payload sizes of published messages");
         long sum = 0;
         for (int i = 0; i < Sizes.classes(); i++) {
             sum += sizes.of(i);
@@ -213,7 +241,7 @@ final class NodeMetrics {
         out.sample(name + "_count", PROTOCOL, sum);
     }
 
-    /** As dashboards write bounds: Prometheus compares texts. */
+    /** Formats a bucket bound as dashboards do, because Prometheus compares labels as text. */
     private static String text(double bound) {
         return Double.isInfinite(bound)
                 ? "+Inf"

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Answers one question for metrics; blocks. */
+/** Collects the metrics for one scrape request. Its methods block. */
 final class Scrape {
     private static final String PREFIX = "rabbitmq_";
     private static final String DETAILED = "rabbitmq_detailed_";
@@ -51,9 +51,10 @@ final class Scrape {
     }
 
     /**
-     * Everything.
+     * Returns all metrics.
      *
-     * @param perObject a sample for each queue, channel and connection, not their sums
+     * @param perObject whether to write a sample for each queue, channel and connection instead of
+     *     sums
      */
     String all(boolean perObject) {
         node.identity(out, perObject ? "per-object" : "aggregated");
@@ -69,7 +70,10 @@ final class Scrape {
         total("channels", "Channels", channels.size());
         total("consumers", "Consumers", consumers);
         total("queues", "Queues", queues.size());
-        total("alarms_free_disk_space_watermark", "1: publishers wait", inside.hasAlarm() ? 1 : 0);
+        total(
+                "alarms_free_disk_space_watermark",
+                "1 if a disk alarm is in effect",
+                inside.hasAlarm() ? 1 : 0);
         long publishers =
                 channels.stream().filter(it -> it.flow().get(Step.PUBLISHED.ordinal()) > 0).count();
         node.global(out, (int) publishers, consumers);
@@ -82,7 +86,9 @@ final class Scrape {
     }
 
     /**
-     * @param labels null: sums
+     * Writes metric families.
+     *
+     * @param labels returns the labels of an object; null to write sums
      */
     private <T> void write(
             Map<String, List<Metric<T>>> families,
@@ -100,10 +106,10 @@ final class Scrape {
     }
 
     /**
-     * Chosen families, with a sample for each object.
+     * Returns the selected families, with a sample for each object.
      *
-     * @param virtualHosts of which; empty: all
-     * @param queue found in the names of those that are told; null: all
+     * @param virtualHosts the virtual hosts to include, or empty for all
+     * @param queue a pattern to find in queue names, or null for all queues
      */
     String detailed(Set<String> families, Set<String> virtualHosts, @Nullable Pattern queue) {
         node.identity(out, "detailed");
@@ -140,7 +146,7 @@ final class Scrape {
 
     private void cluster(Predicate<String> wanted, List<TenantId> tenants) {
         if (wanted.test("vhost_status")) {
-            out.begin(CLUSTER + "vhost_status", Type.GAUGE, "1: served");
+            out.begin(CLUSTER + "vhost_status", Type.GAUGE, "1 if the virtual host is running");
             for (TenantId tenant : tenants) {
                 out.sample(
                         CLUSTER + "vhost_status", List.of("vhost", VirtualHosts.name(tenant)), 1);
@@ -178,7 +184,7 @@ final class Scrape {
         }
     }
 
-    // What there is
+    // Snapshots
 
     private List<QueueState> queues(List<TenantId> tenants, @Nullable Pattern named) {
         List<CompletableFuture<@Nullable QueueState>> asked = new ArrayList<>();

@@ -47,7 +47,7 @@ class FieldsTest {
         assertThat(fields.flag("d", true)).isTrue();
         assertThat(fields.flag("d", false)).isFalse();
         assertThat(fields.flag("z", true)).isTrue();
-        refused("'e' is neither true nor false", () -> fields.flag("e", true));
+        refused("'e' must be true or false", () -> fields.flag("e", true));
     }
 
     @Test
@@ -59,7 +59,7 @@ class FieldsTest {
         assertThat(fields.number("b", 0)).isEqualTo(12);
         assertThat(fields.number("z", 3)).isEqualTo(3);
         for (String name : List.of("c", "d", "e")) {
-            refused("'" + name + "' is no whole number", () -> fields.number(name, 0));
+            refused("'" + name + "' must be an integer", () -> fields.number(name, 0));
         }
     }
 
@@ -83,7 +83,7 @@ class FieldsTest {
         refused("not_json", () -> fields.object("d"));
         assertThat(fields.objects("e")).containsExactly(new Fields(Map.of("k", 2L)));
         assertThat(fields.objects("z")).isEmpty();
-        refused("'a' is no list", () -> fields.objects("a"));
+        refused("'a' must be a list", () -> fields.objects("a"));
         refused("not_json", () -> fields.objects("d"));
         refused("not_json", () -> fields("[]"));
     }

@@ -127,7 +127,7 @@ class ListingTest {
         Map<String, String> regex = Map.of("page", "1", "name", "^o.*s$", "use_regex", "true");
         assertThat(names(page(regex))).containsExactly("Orders.us");
         assertThatThrownBy(() -> page(Map.of("page", "1", "name", "(", "use_regex", "true")))
-                .hasMessageContaining("'(' is no regular expression");
+                .hasMessageContaining("'(' is not a valid regular expression");
     }
 
     @Test

@@ -3,8 +3,8 @@
 package io.mortise.protocol.amqp.codec;
 
 /**
- * What the peer did cannot be done: it is told code and text, and its channel or connection ends.
- * Thrown and caught on one event loop; it is no fault of the broker's, so it carries no stack.
+ * An AMQP error that closes the peer's channel or connection with a reply code and text. It is
+ * thrown and caught on one event loop, and has no stack trace because it is not a broker fault.
  */
 public final class AmqpException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,9 @@ public final class AmqpException extends RuntimeException {
     private final ReplyCode code;
 
     /**
-     * @param text as RabbitMQ words it, without the code's name
+     * Creates an error.
+     *
+     * @param text the text as RabbitMQ words it, without the name of the code
      */
     public AmqpException(ReplyCode code, String text) {
         super(text, null, false, false);
@@ -23,7 +25,10 @@ public final class AmqpException extends RuntimeException {
         return code;
     }
 
-    /** The reply text of the close: {@code NOT_FOUND - no queue 'a' in vhost '/'}. */
+    /**
+     * Returns the reply text of the close method, such as {@code NOT_FOUND - no queue 'a' in vhost
+     * '/'}.
+     */
     public String replyText() {
         return code + " - " + getMessage();
     }

@@ -11,16 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The properties of a message, kept as the bytes that came and read one by one when asked for. A
- * consumer is sent the same bytes. Immutable.
+ * The properties of a message, stored as received and decoded individually on demand. Consumers are
+ * sent the same bytes. Immutable.
  */
 public final class BasicProperties {
-    /** Of a message without any. */
+    /** The empty set of properties. */
     public static final BasicProperties NONE = new BasicProperties(new byte[2]);
 
     private static final int KNOWN_FLAGS = 0xFFFC;
 
-    /** Flags, then the values of the properties that they name. */
+    /** The property flags, followed by the values of the flagged properties. */
     private final byte[] bytes;
 
     private BasicProperties(byte[] bytes) {
@@ -28,9 +28,9 @@ public final class BasicProperties {
     }
 
     /**
-     * Reads flags and values up to the end of {@code in}.
+     * Reads the flags and values, up to the end of {@code in}.
      *
-     * @throws AmqpException what is there is not the properties that the flags name
+     * @throws AmqpException if the bytes do not match the properties that the flags announce
      */
     public static BasicProperties read(ByteBuf in) {
         int start = in.readerIndex();
@@ -50,26 +50,29 @@ public final class BasicProperties {
         }
         if (in.isReadable()) {
             throw new AmqpException(
-                    ReplyCode.SYNTAX_ERROR, in.readableBytes() + " bytes behind the properties");
+                    ReplyCode.SYNTAX_ERROR,
+                    in.readableBytes() + " unexpected bytes after the message properties");
         }
         byte[] bytes = new byte[in.readerIndex() - start];
         in.getBytes(start, bytes);
         return new BasicProperties(bytes);
     }
 
-    /** Appends flags and values. */
+    /** Appends the property flags and values to the buffer. */
     public void write(ByteBuf out) {
         out.writeBytes(bytes);
     }
 
-    /** What {@link #write} appends, behind other bytes. */
+    /**
+     * Returns a new array with {@code others} followed by the bytes that {@link #write} appends.
+     */
     public byte[] behind(byte[] others) {
         byte[] joined = Arrays.copyOf(others, others.length + bytes.length);
         System.arraycopy(bytes, 0, joined, others.length, bytes.length);
         return joined;
     }
 
-    /** What {@link #write} appends, not to be changed. */
+    /** Returns the bytes that {@link #write} appends. The caller must not modify them. */
     public ByteBuf asBuffer() {
         return Unpooled.wrappedBuffer(bytes);
     }
@@ -78,7 +81,7 @@ public final class BasicProperties {
         return (flags() & property.flag()) != 0;
     }
 
-    /** The value of a property that is a text, or null; what is not UTF-8 is replaced. */
+    /** Returns a text property, or null if it is absent. Invalid UTF-8 is replaced. */
     public @Nullable String text(Property property) {
         if (!has(property)) {
             return null;
@@ -87,7 +90,7 @@ public final class BasicProperties {
         return new String(bytes, at + 1, bytes[at] & 0xFF, StandardCharsets.UTF_8);
     }
 
-    /** The value of a property that is a number, or {@code absent}. */
+    /** Returns a numeric property, or {@code absent} if it is not set. */
     public long number(Property property, long absent) {
         if (!has(property)) {
             return absent;
@@ -96,12 +99,12 @@ public final class BasicProperties {
         return property.type() == Property.Type.OCTET ? in.readUnsignedByte() : in.readLong();
     }
 
-    /** The user's headers; empty if there are none. */
+    /** Returns the application headers, or an empty table if there are none. */
     public FieldTable headers() {
         return has(Property.HEADERS) ? FieldTable.read(from(Property.HEADERS)) : FieldTable.EMPTY;
     }
 
-    /** Begins a copy that differs. */
+    /** Returns a builder that is initialized with these properties. */
     public Builder change() {
         return new Builder(this);
     }
@@ -130,10 +133,10 @@ public final class BasicProperties {
         return Unpooled.wrappedBuffer(bytes, at, bytes.length - at);
     }
 
-    /** Where the value of a property begins that is there. */
+    /** Returns the index of the value of a property, which must be present. */
     private int find(Property wanted) {
         if (flags() < wanted.flag() << 1) {
-            return 2; // the first there is
+            return 2; // no property precedes it
         }
         ByteBuf in = Unpooled.wrappedBuffer(bytes).skipBytes(2);
         for (int i = 0; i < wanted.ordinal(); i++) {
@@ -153,7 +156,7 @@ public final class BasicProperties {
         }
     }
 
-    /** Makes properties. Not thread-safe. */
+    /** A builder of message properties. Not thread-safe. */
     public static final class Builder {
         private final @Nullable Object[] values = new @Nullable Object[Property.count()];
 
@@ -171,24 +174,24 @@ public final class BasicProperties {
             }
         }
 
-        /** Sets a text, or with null takes it away. */
+        /** Sets a text property, or removes it if the value is null. */
         public Builder text(Property property, @Nullable String value) {
             return set(property, Property.Type.SHORT_STRING, value);
         }
 
-        /** Sets a number. */
+        /** Sets a numeric property. */
         public Builder number(Property property, long value) {
             Property.Type type = property.type();
             return set(
                     property, type == Property.Type.OCTET ? type : Property.Type.LONG_LONG, value);
         }
 
-        /** Sets the headers, or with an empty table takes them away. */
+        /** Sets the headers, or removes them if the table is empty. */
         public Builder headers(FieldTable headers) {
             return set(Property.HEADERS, Property.Type.TABLE, headers.isEmpty() ? null : headers);
         }
 
-        /** The properties. */
+        /** Encodes and returns the properties. */
         public BasicProperties build() {
             int flags = 0;
             ByteBuf out = Unpooled.buffer().writeShort(0);
@@ -204,7 +207,7 @@ public final class BasicProperties {
 
         private Builder set(Property property, Property.Type type, @Nullable Object value) {
             if (property.type() != type) {
-                throw new IllegalArgumentException(property + " is no " + type);
+                throw new IllegalArgumentException(property + " is not a property of type " + type);
             }
             values[property.ordinal()] = value;
             return this;

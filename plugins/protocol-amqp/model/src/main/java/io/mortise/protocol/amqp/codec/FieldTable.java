@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Names and typed values (AMQP 0-9-1, 4.2.5.5), kept as the bytes that came: its structure is
- * checked as it is read, its values are made when someone asks for them. Immutable.
+ * A table of names and typed values (AMQP 0-9-1, 4.2.5.5), stored as received. The structure is
+ * validated when the table is read, and the values are decoded on first access. Immutable.
  */
 public final class FieldTable {
     public static final FieldTable EMPTY = new FieldTable(new byte[0]);
 
-    /** Tables and arrays within each other, at most. */
+    /** The maximum nesting depth of tables and arrays. */
     private static final int MAX_DEPTH = 32;
 
     private final byte[] bytes;
@@ -36,8 +36,8 @@ public final class FieldTable {
     }
 
     /**
-     * Of Java values: Boolean, Integer, Long, Double, String, byte[], Instant, List, Map,
-     * FieldTable; null is void.
+     * Creates a table from Java values: Boolean, Integer, Long, Double, String, byte[], Instant,
+     * List, Map or FieldTable. Null is written as void.
      */
     public static FieldTable of(Map<String, ? extends @Nullable Object> values) {
         if (values.isEmpty()) {
@@ -53,8 +53,8 @@ public final class FieldTable {
     }
 
     /**
-     * Reads one and moves behind it. Signed numbers whose type has the specification's letter, not
-     * RabbitMQ's, get that as far as it helps, in {@code in} too.
+     * Reads a table and advances the reader index. The specification's type letters for signed
+     * numbers are rewritten to RabbitMQ's where that helps clients, also in {@code in}.
      */
     public static FieldTable read(ByteBuf in) {
         int length = length(in);
@@ -69,13 +69,13 @@ public final class FieldTable {
         return new FieldTable(bytes);
     }
 
-    /** Moves behind a table whose structure is good; otherwise as {@link #read}. */
+    /** Validates and skips a table, rewriting type letters as {@link #read} does. */
     static void skip(ByteBuf in) {
         int length = length(in);
         skipFields(in, in.readerIndex() + length, 0);
     }
 
-    /** Appends it, byte for byte as it came. */
+    /** Appends the table's bytes unchanged. */
     public void write(ByteBuf out) {
         out.writeInt(bytes.length).writeBytes(bytes);
     }
@@ -84,7 +84,7 @@ public final class FieldTable {
         return bytes.length == 0;
     }
 
-    /** The values in their order; of a name that comes twice, the first. */
+    /** Returns the values in their order. If a name occurs twice, the first value is used. */
     public Map<String, FieldValue> values() {
         Map<String, FieldValue> read = values;
         if (read == null) {
@@ -94,12 +94,12 @@ public final class FieldTable {
         return read;
     }
 
-    /** The value of that name, or null. */
+    /** Returns the value with the given name, or null. */
     public @Nullable FieldValue get(String name) {
         return bytes.length == 0 ? null : values().get(name);
     }
 
-    /** The same without the fields of that name. */
+    /** Returns a table without the fields that have the given name. */
     public FieldTable without(String name) {
         if (get(name) == null) {
             return this;
@@ -117,7 +117,7 @@ public final class FieldTable {
         return new FieldTable(Arrays.copyOf(out.array(), out.readableBytes()));
     }
 
-    /** The same with one more field, as {@link #of} writes it, in the place of any of that name. */
+    /** Returns a table with a field, encoded as by {@link #of}, that replaces any of that name. */
     public FieldTable with(String name, Object value) {
         byte[] rest = without(name).bytes;
         byte[] added = of(Map.of(name, value)).bytes;
@@ -141,7 +141,7 @@ public final class FieldTable {
         return values().toString();
     }
 
-    /** Reads the length of what follows and checks that it is there. */
+    /** Reads a length prefix and checks that this many bytes are readable. */
     static int length(ByteBuf in) {
         long length = in.readUnsignedInt();
         if (length > in.readableBytes()) {
@@ -200,8 +200,9 @@ public final class FieldTable {
     }
 
     /**
-     * Gives a signed number, which py-amqp writes as {@code L}, RabbitMQ's letter: most clients
-     * know no other. A negative one keeps it, since py-amqp takes RabbitMQ's for unsigned.
+     * Rewrites the type {@code L}, which py-amqp uses for signed numbers, to RabbitMQ's letter, the
+     * only one that most clients know. A negative number keeps its type, because py-amqp reads
+     * RabbitMQ's as unsigned.
      */
     private static void respellLong(ByteBuf in) {
         int at = in.readerIndex();
@@ -213,7 +214,7 @@ public final class FieldTable {
     private static void checkEnd(ByteBuf in, int end) {
         if (in.readerIndex() != end) {
             throw new AmqpException(
-                    ReplyCode.SYNTAX_ERROR, "a field of a table goes past the table's end");
+                    ReplyCode.SYNTAX_ERROR, "a field extends past the end of its field table");
         }
     }
 
@@ -258,7 +259,7 @@ public final class FieldTable {
         return new BigDecimal(BigInteger.valueOf(in.readInt()), scale);
     }
 
-    /** What no clock shows is the nearest time that one can. */
+    /** Converts epoch seconds to an instant, clamped to the supported range. */
     private static Instant timestamp(long seconds) {
         long least = Instant.MIN.getEpochSecond();
         return Instant.ofEpochSecond(Math.clamp(seconds, least, Instant.MAX.getEpochSecond()));
@@ -297,7 +298,8 @@ public final class FieldTable {
             case Map<?, ?> map -> writeMap(map, out);
             default ->
                     throw new IllegalArgumentException(
-                            "no field holds a " + value.getClass().getName());
+                            "a field table cannot hold a value of type "
+                                    + value.getClass().getName());
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.Objects;
  *     FieldValue; FieldTable; null for {@code V}
  */
 public record FieldValue(char type, @Nullable Object value) {
-    /** RabbitMQ's name of the type, as its errors say it. */
+    /** Returns the name of the type as it appears in RabbitMQ's error texts. */
     public String typeName() {
         return switch (type) {
             case 't' -> "bool";
@@ -38,12 +38,14 @@ public record FieldValue(char type, @Nullable Object value) {
         };
     }
 
-    /** Whether it is a whole number of any width. */
+    /** Returns true if the value is an integer of any width. */
     public boolean isWhole() {
         return value instanceof Long;
     }
 
-    /** The same value, whatever the width of its number: what a declaration is compared by. */
+    /**
+     * Returns true if the values are equal, ignoring numeric width. Used to compare declarations.
+     */
     public boolean isEquivalentTo(FieldValue other) {
         return kind() == other.kind() && Objects.equals(value, other.value);
     }

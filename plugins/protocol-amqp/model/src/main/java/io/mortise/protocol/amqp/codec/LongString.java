@@ -7,7 +7,10 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Up to 4 GB of bytes with a length before them; may be a secret, so it is never printed. */
+/**
+ * An AMQP long string: up to 4 GB of length-prefixed bytes. The content may be a secret, so it is
+ * never printed.
+ */
 public final class LongString {
     private static final LongString EMPTY = new LongString(new byte[0]);
 
@@ -17,17 +20,17 @@ public final class LongString {
         this.bytes = bytes;
     }
 
-    /** Of a text, in UTF-8. */
+    /** Creates a long string from a text, encoded in UTF-8. */
     public static LongString of(String text) {
         return new LongString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Of bytes, which are copied. */
+    /** Creates a long string from a copy of the bytes. */
     public static LongString of(byte[] bytes) {
         return new LongString(bytes.clone());
     }
 
-    /** Reads one and moves behind it. */
+    /** Reads a long string and advances the reader index. */
     public static LongString read(ByteBuf in) {
         int length = FieldTable.length(in);
         if (length == 0) {
@@ -38,7 +41,7 @@ public final class LongString {
         return new LongString(bytes);
     }
 
-    /** Appends it. */
+    /** Appends the length and the bytes. */
     public void write(ByteBuf out) {
         out.writeInt(bytes.length).writeBytes(bytes);
     }
@@ -48,7 +51,7 @@ public final class LongString {
         return bytes.clone();
     }
 
-    /** Read as UTF-8. */
+    /** Returns the bytes decoded as UTF-8. */
     public String text() {
         return new String(bytes, StandardCharsets.UTF_8);
     }

@@ -27,7 +27,7 @@ public enum Property {
         this.type = type;
     }
 
-    /** How a value is written. */
+    /** The wire type of a property value. */
     enum Type {
         SHORT_STRING,
         TABLE,

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.codec;
 
-/** Why a channel or connection is closed (AMQP 0-9-1, 1.2), with RabbitMQ's names. */
+/**
+ * The reply codes with which a channel or connection is closed (AMQP 0-9-1, 1.2), named as in
+ * RabbitMQ.
+ */
 public enum ReplyCode {
     NO_ROUTE(312, false),
     CONTENT_TOO_LARGE(311, false),
@@ -36,7 +39,7 @@ public enum ReplyCode {
         return code;
     }
 
-    /** Whether the whole connection ends, not the channel alone. */
+    /** Returns true if the error closes the whole connection, not only the channel. */
     public boolean closesConnection() {
         return closesConnection;
     }

@@ -14,8 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads short strings, and remembers those that come again: exchange, routing key and consumer tag
- * of one message after the other are mostly the same. One per event loop, on it.
+ * Reads short strings and caches them, because consecutive messages usually have the same exchange,
+ * routing key and consumer tag. Each instance is confined to one event loop.
  */
 public final class ShortStrings {
     private static final int SLOT_BITS = 10;
@@ -26,7 +26,7 @@ public final class ShortStrings {
     private final @Nullable ByteBuf[] bytes = new @Nullable ByteBuf[SLOTS];
     private final @Nullable String[] texts = new @Nullable String[SLOTS];
 
-    /** Reads one and moves behind it. */
+    /** Reads a short string and advances the reader index. */
     public String read(ByteBuf in) {
         int length = in.readUnsignedByte();
         if (length == 0) {
@@ -50,7 +50,7 @@ public final class ShortStrings {
         return decoded;
     }
 
-    /** Appends a text of at most 255 bytes; what is longer is cut behind a whole character. */
+    /** Appends a short string, truncated to 255 bytes at a character boundary. */
     public static void write(String text, ByteBuf out) {
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
         int end = encoded.length;
@@ -63,7 +63,7 @@ public final class ShortStrings {
         out.writeByte(end).writeBytes(encoded, 0, end);
     }
 
-    /** Where a text is looked for: the upper bits of what mixes it, eight bytes at a time. */
+    /** Returns the cache slot of a string: the upper bits of a hash over eight bytes at a time. */
     private static int slot(ByteBuf in, int start, int length) {
         long mixed = length;
         int at = 0;

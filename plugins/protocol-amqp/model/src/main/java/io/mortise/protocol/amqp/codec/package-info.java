@@ -1,16 +1,16 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * AMQP 0-9-1 on the wire, as RabbitMQ speaks it: bytes to frames, methods and properties and back,
- * and nothing else.
+ * The wire format of AMQP 0-9-1 as RabbitMQ implements it: encoding and decoding of frames, methods
+ * and properties.
  *
- * <p>The methods themselves are generated ({@code codec.method}). Tables and properties keep the
- * bytes they came as and are read when someone asks. What cannot be read is an {@link
- * io.mortise.protocol.amqp.codec.AmqpException} with the reply code that the peer is told.
+ * <p>The method classes are generated ({@code codec.method}). Tables and properties keep their
+ * received bytes and are decoded on demand. Invalid input causes an {@link
+ * io.mortise.protocol.amqp.codec.AmqpException} with the reply code for the peer.
  *
- * <p>There is no codec for servers to take over: that of RabbitMQ's Java client blocks on streams
- * and is private, that of Qpid is part of its broker. Tests send each method through RabbitMQ's,
- * both ways.
+ * <p>No existing codec is reusable by a server: the codec of RabbitMQ's Java client is private and
+ * blocks on streams, and Qpid's is part of its broker. Tests pass each method through RabbitMQ's
+ * codec in both directions.
  */
 @NullMarked
 package io.mortise.protocol.amqp.codec;

@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The exchanges, bindings and policies as the broker's administration lists them. Any thread. */
+/** Lists exchanges, bindings and policies for the broker's administration API. Thread-safe. */
 public final class AdministeredExchanges implements ProtocolExchanges {
     private static final String DEFAULT_EXCHANGE_NAME = "amq.default";
 

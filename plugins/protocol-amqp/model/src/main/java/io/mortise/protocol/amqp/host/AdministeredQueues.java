@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The queues of all virtual hosts as the broker's administration sees them. Any thread. */
+/** Exposes the queues of all virtual hosts to the broker's administration API. Thread-safe. */
 public final class AdministeredQueues implements ProtocolQueues {
     private final VirtualHosts hosts;
 
@@ -75,7 +75,7 @@ public final class AdministeredQueues implements ProtocolQueues {
     public CompletionStage<Void> replay(TenantId tenant, StoredMessage message) {
         ReplayedLetter letter = ReplayedLetter.of(message);
         if (letter == null) {
-            return refused(Reason.INVALID_REQUEST, "it is no dead letter");
+            return refused(Reason.INVALID_REQUEST, "the message is not a dead letter");
         }
         VirtualHost host = hosts.of(tenant);
         String name = letter.death().queue();
@@ -86,7 +86,8 @@ public final class AdministeredQueues implements ProtocolQueues {
         if (!queue.queue().accepts()) {
             return refused(Reason.QUOTA_EXCEEDED, "queue '" + name + "' is full");
         }
-        // The address that only this queue reads: its exchange would reach every bound queue again.
+        // Use the address that only this queue reads. The exchange would route to every bound queue
+        // again.
         return host.keeper()
                 .publish(
                         InboundMapping.message(

@@ -26,14 +26,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * What stands behind the bindings of a virtual host where a filter of addresses says the same: the
- * filters of its queues, and the topics that they find messages in. Any thread.
+ * Maintains the queue filters and topics that implement a virtual host's bindings, for the bindings
+ * that can be expressed as an address filter. Thread-safe.
  */
 final class BoundFilters {
     private static final int ONE_FOR_ORDER = 1;
     private static final int DEFAULT_PARTITIONS = -1;
 
-    /** Acknowledged messages free their disk, unless the topic gets other readers. */
+    /**
+     * Topic configs that free the disk space of acknowledged messages, unless the topic has other
+     * readers.
+     */
     private static final Map<String, String> CONFIGS = Map.of("retention.mode", "auto");
 
     private final TenantId tenant;
@@ -47,9 +50,9 @@ final class BoundFilters {
     }
 
     /**
-     * Adds the filter of a binding that is about to be.
+     * Adds the queue filter for a binding that is being created.
      *
-     * @param queue its destination; null if that is an exchange, or gone
+     * @param queue the destination, or null if it is an exchange or was deleted
      */
     CompletionStage<Void> add(Binding binding, @Nullable DeclaredQueue queue, Executor executor) {
         Exchange source = table.exchange(binding.source());
@@ -67,7 +70,7 @@ final class BoundFilters {
         return !queue.isStream() && binding.isFilter(source.matching());
     }
 
-    /** Adds those filters of a queue's bindings that were not durable yet when the broker ended. */
+    /** Adds the filters of a queue's bindings that were not yet durable when the broker stopped. */
     void complete(DeclaredQueue queue, Executor executor) {
         Set<QueueFilter> existing = new HashSet<>(queue.queue().filters());
         for (Binding binding : table.bindingsTo(queue.name())) {
@@ -82,7 +85,7 @@ final class BoundFilters {
     }
 
     /**
-     * Takes the filter of a binding away that the table has lost, unless another says the same.
+     * Removes the filter of a removed binding, unless another binding needs the same filter.
      *
      * @param queue as for {@link #add}
      */
@@ -112,7 +115,7 @@ final class BoundFilters {
         return table.exchange(binding.source());
     }
 
-    /** Makes the topic of the default exchange, if it is not there. */
+    /** Creates the topic of the default exchange if it does not exist. */
     CompletionStage<Void> defaultTopic(Executor executor) {
         return topic(Addresses.DEFAULT_TOPIC, executor);
     }

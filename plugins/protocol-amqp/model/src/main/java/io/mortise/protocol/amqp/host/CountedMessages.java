@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells when a queue has counted what is safe on the log: until then it may say that it has room
- * where there is none. Many who ask at once share a look. Any thread.
+ * Notifies callers when a queue has counted all durable messages in the log. Until then, a full
+ * queue may report that it has room. Concurrent callers share one count request. Thread-safe.
  */
 final class CountedMessages {
     private final Queue queue;
@@ -22,11 +22,11 @@ final class CountedMessages {
         this.queue = queue;
     }
 
-    /** Completes when all is counted that was safe before this call. */
+    /** Completes when all messages that were durable before this call are counted. */
     CompletionStage<Void> counted() {
         CompletableFuture<Void> first;
         synchronized (this) {
-            if (looking != null) { // and may have passed by already
+            if (looking != null) { // the running count may miss the caller's messages
                 next = next == null ? new CompletableFuture<>() : next;
                 return next;
             }

@@ -12,11 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells when the dead letters that a queue has now are where they were to go. On the lane of their
- * publisher.
+ * Notifies callers when the current dead letters of a queue have been forwarded. Confined to the
+ * lane of the dead letter publisher.
  */
 final class DeadLetterCompletion {
-    /** Nobody waits for longer. */
+    /** The maximum time that a caller waits. */
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Queue queue;
@@ -25,13 +25,13 @@ final class DeadLetterCompletion {
     private final List<Waiting> waiting = new ArrayList<>(0);
     private boolean looking;
 
-    /** Letters that have left the queue, ever. */
+    /** The total number of dead letters that have left the queue. */
     private long departed;
 
-    /** Those that no queue took, until they are tried again. */
+    /** The number of dead letters that no queue accepted and that await a retry. */
     private int held;
 
-    /** Those that never were in the queue, since it refused them. */
+    /** The number of in-flight dead letters for messages that the full queue refused. */
     private int refused;
 
     DeadLetterCompletion(Queue queue, Executor lane, Scheduler scheduler) {
@@ -44,7 +44,9 @@ final class DeadLetterCompletion {
         private final CompletableFuture<Void> told;
         private final boolean forHeld;
 
-        /** All that were there are gone when so many have departed; -1: not known yet. */
+        /**
+         * The departure count at which the awaited dead letters are gone, or -1 if not yet known.
+         */
         private long last = -1;
 
         Waiting(CompletableFuture<Void> told, boolean forHeld) {
@@ -54,9 +56,9 @@ final class DeadLetterCompletion {
     }
 
     /**
-     * Waits.
+     * Completes {@code told} when the current dead letters are forwarded, or after a timeout.
      *
-     * @param forHeld also for those that no queue takes now
+     * @param forHeld whether to also wait for dead letters that no queue currently accepts
      */
     void await(boolean forHeld, CompletableFuture<Void> told) {
         waiting.add(new Waiting(told, forHeld));
@@ -65,19 +67,19 @@ final class DeadLetterCompletion {
         }
     }
 
-    /** A letter has left the queue. */
+    /** Records that a dead letter has left the queue. */
     void departed() {
         departed++;
         changed();
     }
 
-    /** No queue took a letter (1), or it is tried again (-1). */
+    /** Records that no queue accepted a dead letter (1), or that it is being retried (-1). */
     void held(int change) {
         held += change;
         changed();
     }
 
-    /** A message that the queue refused is on its way (1), or was (-1). */
+    /** Records that dead-lettering of a refused message has started (1) or ended (-1). */
     void refused(int change) {
         refused += change;
         changed();
@@ -123,7 +125,7 @@ final class DeadLetterCompletion {
         waiting.remove(each);
     }
 
-    /** Nobody publishes them any more. */
+    /** Releases all waiting callers, because the dead letters are no longer forwarded. */
     void end() {
         List<Waiting> all = List.copyOf(waiting);
         waiting.clear();

@@ -35,17 +35,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Publishes what died in the queues of one virtual host to their dead letter exchanges, whoever is
- * connected. A queue lets go of a dead message once every queue that it was sent to has it durably,
- * or nobody wants it: so it is there at least once. On the lane of its publisher.
+ * Publishes the dead letters of one virtual host's queues to their dead letter exchanges,
+ * independently of client connections. A queue removes a dead letter once it is durable in every
+ * target queue or has no target, so delivery is at least once. Confined to the lane of its
+ * publisher.
  */
 final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
 
-    /** Of one queue, on their way at once. */
+    /** The maximum number of in-flight dead letters per queue. */
     private static final int MAX_UNDER_WAY = 256;
 
-    /** Until one is tried again that could not be published. */
+    /** The delay before a dead letter that could not be published is retried. */
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final VirtualHost host;
@@ -74,14 +75,15 @@ final class DeadLetters {
         this.startMillis = clock.wallMillis();
     }
 
-    /** The queue is new here, or is treated otherwise now. */
+    /** Starts forwarding, if needed, for a queue that is new or whose settings have changed. */
     void look(DeclaredQueue queue) {
-        if (queue.settings().deadLetters() != null) { // otherwise what is dead is still seen to
+        if (queue.settings().deadLetters()
+                != null) { // if not, an existing consumer still drains dead letters
             sources.computeIfAbsent(queue, Letters::new);
         }
     }
 
-    /** The queue is gone. */
+    /** Stops forwarding for a deleted queue. */
     void forget(DeclaredQueue queue) {
         Letters letters = sources.remove(queue);
         if (letters != null) {
@@ -99,12 +101,12 @@ final class DeadLetters {
         }
     }
 
-    /** The publisher takes messages again. */
+    /** Resumes forwarding when the publisher accepts messages again. */
     void resume() {
         sources.values().forEach(Letters::resume);
     }
 
-    /** Nothing is published any more; what is dead waits for the next start. */
+    /** Stops forwarding. The remaining dead letters are forwarded after the next start. */
     void close() {
         sources.values().forEach(Letters::close);
         sources.clear();
@@ -127,10 +129,11 @@ final class DeadLetters {
     }
 
     /**
-     * Publishes a letter.
+     * Publishes a dead letter to its exchange.
      *
      * @param payload borrowed
-     * @param then told on the lane whether it is done with
+     * @param then called on the lane with true if the letter is finished, or false if it needs a
+     *     retry
      */
     private void publish(
             DeadLetter letter, DeadLetterTarget target, ByteBuf payload, Consumer<Boolean> then) {
@@ -183,7 +186,7 @@ final class DeadLetters {
         published.add(1);
     }
 
-    /** Those of one queue. */
+    /** Consumes and forwards the dead letters of one queue. */
     private final class Letters implements QueueListener {
         private final DeclaredQueue queue;
         private final DeadLetterCompletion departures;
@@ -222,7 +225,7 @@ final class DeadLetters {
             }
             long tag = delivery.tag();
             if (target == null) {
-                settle(tag, true); // the policy that wanted it is gone
+                settle(tag, true); // the policy that enabled dead-lettering was removed
                 return true;
             }
             if (!warned && delivery.stored().timestampMillis() < startMillis) {
@@ -259,7 +262,7 @@ final class DeadLetters {
             }
         }
 
-        /** Behind the call of the queue that may be under way. */
+        /** Settles a dead letter in a separate task, because a queue callback may be running. */
         private void settle(long tag, boolean done) {
             publisher.lane().execute(done ? () -> acknowledge(tag) : () -> hold(tag));
         }
@@ -269,7 +272,7 @@ final class DeadLetters {
             departures.departed();
         }
 
-        /** No queue takes it now. */
+        /** Schedules a retry for a dead letter that no queue currently accepts. */
         private void hold(long tag) {
             held.add(1);
             departures.held(1);
@@ -283,7 +286,8 @@ final class DeadLetters {
 
         @Override
         public void closed(Refusal reason) {
-            LOG.debug("No more dead letters of queue '{}': {}", queue.name(), reason);
+            LOG.debug(
+                    "Stopped forwarding the dead letters of queue '{}': {}", queue.name(), reason);
             sources.remove(queue, this);
             departures.end();
         }

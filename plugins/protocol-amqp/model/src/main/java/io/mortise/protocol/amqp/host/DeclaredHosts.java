@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The virtual hosts that somebody declared, beside {@code /}, which is always there. They are
- * definitions {@code vhost/<tenant>/} with {@link HostMetadata#text} of each. Any thread.
+ * The declared virtual hosts, in addition to {@code /}, which always exists. Each is stored as the
+ * definition {@code vhost/<tenant>/} with its {@link HostMetadata#text}. Thread-safe.
  */
 final class DeclaredHosts implements AutoCloseable {
     private static final String PREFIX = "vhost/";
@@ -40,17 +40,20 @@ final class DeclaredHosts implements AutoCloseable {
         }
     }
 
-    /** What is said of each. */
+    /** Returns the metadata of all declared virtual hosts. */
     Map<TenantId, HostMetadata> all() {
         return Map.copyOf(all);
     }
 
-    /** What is said of a tenant's. */
+    /** Returns the metadata of a tenant's virtual host. */
     HostMetadata of(TenantId tenant) {
         return all.getOrDefault(tenant, HostMetadata.NONE);
     }
 
-    /** Declares one, or with null forgets it; false if somebody else changed it meanwhile. */
+    /**
+     * Declares a virtual host, or removes it if the metadata is null. Completes with false after a
+     * concurrent change.
+     */
     CompletionStage<Boolean> replace(TenantId tenant, @Nullable HostMetadata metadata) {
         HostMetadata before = all.get(tenant);
         return definitions.replace(

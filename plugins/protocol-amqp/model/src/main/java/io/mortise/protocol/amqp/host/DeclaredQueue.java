@@ -22,13 +22,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * A queue that clients declared and this node leads, and who uses it. Its consumers are all here,
- * so that one may be the only one. Any thread.
+ * A queue that clients declared and that this node leads, with its usage. All its consumers are on
+ * this node, so exclusive consumption can be enforced. Thread-safe.
  *
- * <p>The broker keeps what it was declared as in the queue's attributes.
+ * <p>The broker stores the declaration in the queue's attributes.
  */
 public final class DeclaredQueue {
-    /** The argument that says of which type a queue is. */
+    /** The argument that selects the queue type. */
     static final String TYPE = "x-queue-type";
 
     private static final String ARGUMENTS = "amqp.arguments";
@@ -40,10 +40,10 @@ public final class DeclaredQueue {
     private final FieldTable arguments;
     private final Clock clock;
 
-    /** Made when somebody asks. */
+    /** Created on first use. */
     private @Nullable CountedMessages arrivals;
 
-    /** Made when something goes to a consumer. */
+    /** Created on the first delivery to a consumer. */
     private volatile @Nullable Flow flow;
 
     private volatile QueueSettings settings;
@@ -68,9 +68,9 @@ public final class DeclaredQueue {
     }
 
     /**
-     * A queue as a client asks for it.
+     * A client's queue declaration.
      *
-     * @param owner the connection that alone may use it, or null
+     * @param owner the connection that owns an exclusive queue, or null
      */
     public record Wanted(
             String name,
@@ -79,7 +79,7 @@ public final class DeclaredQueue {
             @Nullable Object owner,
             FieldTable arguments) {
 
-        /** The same with a virtual host's default type, if it needs that. */
+        /** Returns this declaration with the virtual host's default queue type, if that applies. */
         public Wanted typed(HostMetadata host) {
             FieldTable typed = host.typed(this);
             return typed.equals(arguments)
@@ -104,13 +104,13 @@ public final class DeclaredQueue {
         }
     }
 
-    /** Makes it of a queue that was just declared. */
+    /** Wraps a queue that was just declared. */
     static DeclaredQueue of(Wanted wanted, Queue queue, QueueSettings settings, Clock clock) {
         return new DeclaredQueue(
                 queue, wanted.autoDelete(), wanted.owner(), wanted.arguments(), settings, clock);
     }
 
-    /** Makes it of a queue that was there, from before this start or from another protocol. */
+    /** Wraps an existing queue, declared before this start or by another protocol. */
     static DeclaredQueue of(
             Queue queue, BiFunction<String, FieldTable, QueueSettings> settings, Clock clock) {
         String name = clientsName(queue.spec().name());
@@ -124,7 +124,7 @@ public final class DeclaredQueue {
                 clock);
     }
 
-    /** What a queue was declared with. */
+    /** Returns the arguments with which a queue was declared. */
     static FieldTable arguments(Queue queue) {
         String kept = queue.spec().attributes().get(ARGUMENTS);
         return kept == null
@@ -132,7 +132,9 @@ public final class DeclaredQueue {
                 : FieldTable.read(Unpooled.wrappedBuffer(Base64.getDecoder().decode(kept)));
     }
 
-    /** Names that begin with {@code $} are the broker's own: those of clients get a mark. */
+    /**
+     * Escapes a client's queue name, because the broker reserves names that begin with {@code $}.
+     */
     static String brokersName(String name) {
         return name.startsWith("$") || name.startsWith("%") ? "%" + name : name;
     }
@@ -154,12 +156,12 @@ public final class DeclaredQueue {
         return queue.spec().durable();
     }
 
-    /** Whether it goes with its last consumer. */
+    /** Returns true if the queue is deleted when its last consumer leaves. */
     public boolean autoDelete() {
         return autoDelete;
     }
 
-    /** The connection that alone may use it, or null. */
+    /** Returns the connection that owns this exclusive queue, or null. */
     public @Nullable Object owner() {
         return owner;
     }
@@ -168,17 +170,17 @@ public final class DeclaredQueue {
         return arguments;
     }
 
-    /** Whether it counts how often a message came back, and tells the consumer. */
+    /** Returns true for a quorum queue, which counts requeues and reports them to consumers. */
     public boolean isQuorum() {
         return QueueSettings.isQuorum(arguments);
     }
 
-    /** Whether it is a log, from which consumers take nothing. */
+    /** Returns true for a stream, from which consumers read without removing messages. */
     public boolean isStream() {
         return StreamArguments.isStream(arguments);
     }
 
-    /** Its type: classic, quorum or stream. */
+    /** Returns the queue type: classic, quorum or stream. */
     public Policy.Target type() {
         return type(arguments);
     }
@@ -192,7 +194,7 @@ public final class DeclaredQueue {
                         : Policy.Target.CLASSIC_QUEUES;
     }
 
-    /** The same for those who count. */
+    /** Returns the queue type as used in traffic statistics. */
     public QueueType flowType() {
         return switch (type()) {
             case STREAMS -> QueueType.STREAM;
@@ -201,14 +203,14 @@ public final class DeclaredQueue {
         };
     }
 
-    /** Counts what goes from it to clients of this node, and has it know that it is used. */
+    /** Returns the counters of deliveries to this node's clients, and marks the queue as used. */
     public Flow flow() {
         used();
         Flow known = flow;
         return known == null ? makeFlow() : known;
     }
 
-    /** The same for those who only look. */
+    /** Returns the delivery counters for reading, without marking the queue as used. */
     public Flow flowSoFar() {
         Flow known = flow;
         return known == null ? Flow.NONE : known;
@@ -223,17 +225,17 @@ public final class DeclaredQueue {
         return known;
     }
 
-    /** What arguments and policies make of it now. */
+    /** Returns the effective settings from the arguments and policies. */
     public QueueSettings settings() {
         return settings;
     }
 
-    /** It is treated otherwise from now on. */
+    /** Replaces the effective settings. */
     void treat(QueueSettings changed) {
         settings = changed;
     }
 
-    /** Completes when the queue has counted every message that was safe before this call. */
+    /** Completes when the queue has counted every message that was durable before this call. */
     CompletionStage<Void> counted() {
         return arrivals().counted();
     }
@@ -243,12 +245,12 @@ public final class DeclaredQueue {
         return arrivals;
     }
 
-    /** A client declared it again, or took a message. */
+    /** Marks the queue as used, for example by a redeclaration or basic.get. */
     public void used() {
         usedNanos = clock.nanoTime();
     }
 
-    /** When it was last used, on the clock's nanoseconds. */
+    /** Returns the time of the last use, on the clock's nanosecond scale. */
     public long usedNanos() {
         return usedNanos;
     }
@@ -258,10 +260,10 @@ public final class DeclaredQueue {
     }
 
     /**
-     * Counts a consumer in.
+     * Registers a consumer.
      *
-     * @param alone it wants to be the only one
-     * @return false if it cannot be, or somebody else is
+     * @param alone whether the consumer is exclusive
+     * @return false if an exclusive consumer would have to share the queue
      */
     public synchronized boolean attach(boolean alone) {
         if (exclusive || alone && consumers > 0) {
@@ -273,9 +275,9 @@ public final class DeclaredQueue {
     }
 
     /**
-     * Counts a consumer out.
+     * Unregisters a consumer.
      *
-     * @return whether it was the last
+     * @return true if it was the last consumer
      */
     public synchronized boolean detach() {
         exclusive = false;

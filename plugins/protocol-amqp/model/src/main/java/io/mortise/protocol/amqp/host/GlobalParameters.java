@@ -17,14 +17,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What clients keep for the whole cluster under a name. Only {@value #CLUSTER_NAME} means something
- * here. Each is a definition {@code parameter/default/<name>} with a field table as text, whose
- * only field is its value. Any thread.
+ * Named, cluster-wide parameters that clients set. Only {@value #CLUSTER_NAME} has an effect. Each
+ * is stored as the definition {@code parameter/default/<name>}, whose text is a field table with
+ * the value as its only field. Thread-safe.
  */
 public final class GlobalParameters implements AutoCloseable {
     public static final String CLUSTER_NAME = "cluster_name";
 
-    /** Of the field. */
+    /** The name of the field that holds a parameter's value. */
     public static final String VALUE = "value";
 
     private static final String PREFIX = "parameter/" + TenantId.DEFAULT.name() + "/";
@@ -50,21 +50,21 @@ public final class GlobalParameters implements AutoCloseable {
         }
     }
 
-    /** All, in order of their names. */
+    /** Returns all parameters, sorted by name. */
     public Map<String, FieldTable> all() {
         return new TreeMap<>(all);
     }
 
-    /** What the cluster is called; its id, if nobody gave it a name. */
+    /** Returns the cluster name, or the cluster id if no name is set. */
     public String clusterName() {
         FieldValue name = all.getOrDefault(CLUSTER_NAME, FieldTable.EMPTY).get(VALUE);
         return name != null && name.value() instanceof String text ? text : clusterId;
     }
 
     /**
-     * Sets a parameter, or with null takes it away; tries again if somebody else was quicker.
+     * Sets a parameter, or removes it if the value is null. Retries after a concurrent change.
      *
-     * @return completes once that outlives a restart
+     * @return a stage that completes when the change is durable
      */
     public CompletionStage<Void> set(String name, @Nullable FieldTable value) {
         FieldTable before = all.get(name);

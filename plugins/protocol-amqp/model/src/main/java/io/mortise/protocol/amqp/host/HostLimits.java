@@ -18,7 +18,7 @@ final class HostLimits {
     private final String virtualHost;
     private final MemoryBudget memory;
 
-    /** What is limited. */
+    /** The kinds of objects whose number is limited. */
     enum Kind {
         QUEUE("queue", "queues", 1_000_000),
         EXCHANGE("exchange", "exchanges", 100_000),

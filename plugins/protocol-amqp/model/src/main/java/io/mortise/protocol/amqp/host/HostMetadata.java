@@ -12,23 +12,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is said of a virtual host.
+ * The metadata of a virtual host.
  *
- * @param tags words that mean nothing to the broker
- * @param defaultQueueType of queues that are declared without one; null: classic
+ * @param tags labels that the broker does not interpret
+ * @param defaultQueueType the type of queues that are declared without one, or null for classic
  */
 public record HostMetadata(
         String description, List<String> tags, @Nullable String defaultQueueType) {
-    /** Nothing was said. */
+    /** The metadata of a virtual host for which none was set. */
     public static final HostMetadata NONE = new HostMetadata("", List.of(), null);
 
     private static final List<String> TYPES = List.of("classic", "quorum", "stream");
 
-    /** Before a field table; a text without it is a description and nothing else. */
+    /** The prefix of a stored field table. A stored text without it is only a description. */
     private static final String TABLE = "\0";
 
     /**
-     * @throws IllegalArgumentException there is no such type of queue
+     * Validates the metadata.
+     *
+     * @throws IllegalArgumentException if the queue type is unknown
      */
     public HostMetadata {
         tags = List.copyOf(tags);
@@ -41,7 +43,7 @@ public record HostMetadata(
         }
     }
 
-    /** As definitions keep it. */
+    /** Encodes the metadata as the text of a definition. */
     String text() {
         if (tags.isEmpty() && defaultQueueType == null && !description.startsWith(TABLE)) {
             return description;
@@ -75,8 +77,8 @@ public record HostMetadata(
     }
 
     /**
-     * What a declaration says with the default type, where it says none and a queue like that can
-     * be of it: only durable ones can be anything but classic.
+     * Returns the declaration's arguments, with the default queue type added if they have no type
+     * and the queue is durable, not exclusive and not auto-delete. Other queues must be classic.
      */
     FieldTable typed(DeclaredQueue.Wanted wanted) {
         boolean lasting = wanted.durable() && wanted.owner() == null && !wanted.autoDelete();

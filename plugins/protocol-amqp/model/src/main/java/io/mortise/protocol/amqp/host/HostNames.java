@@ -9,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * What clients call a tenant, and back: {@code /} is the default one, others have the name of their
- * virtual host. Bytes that a tenant's name may not hold are written {@code _} and two digits.
+ * Converts between virtual host names and tenant names. The virtual host {@code /} is the default
+ * tenant; other tenants are named after their virtual host. Bytes that are invalid in a tenant name
+ * are escaped as {@code _} and two hex digits.
  */
 final class HostNames {
     private static final String DEFAULT = "/";
@@ -39,7 +40,9 @@ final class HostNames {
     }
 
     /**
-     * @throws IllegalArgumentException the name is empty or too long
+     * Returns the tenant of a virtual host name.
+     *
+     * @throws IllegalArgumentException if the name is empty or too long
      */
     static TenantId tenant(String name) {
         if (name.equals(DEFAULT)) {

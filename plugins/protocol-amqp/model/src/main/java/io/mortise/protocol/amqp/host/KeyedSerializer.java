@@ -9,13 +9,16 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** One change of a thing at a time, whoever asks; nobody blocks meanwhile. Any thread. */
+/**
+ * Runs asynchronous changes that have the same key one at a time, without blocking callers.
+ * Thread-safe.
+ */
 final class KeyedSerializer {
     private final ConcurrentMap<String, CompletionStage<?>> last = new ConcurrentHashMap<>();
 
     /**
-     * Runs {@code change} when every earlier one of that name has completed: at once if there is
-     * none, otherwise on {@code executor}.
+     * Runs {@code change} after all earlier changes with the same name have completed: immediately
+     * if there are none, otherwise on {@code executor}.
      */
     <T> CompletionStage<T> take(
             String name, Executor executor, Supplier<CompletionStage<T>> change) {

@@ -9,15 +9,15 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one after the other without a thread of its own: a loop for work that no client waits
- * for.
+ * A serial executor without a thread of its own. It replaces an event loop for background work that
+ * no client waits for.
  */
 final class Lane implements Executor {
     private final Executor target;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean running;
 
-    /** Runs them on {@code target}. */
+    /** Creates a lane that runs its tasks on {@code target}. */
     Lane(Executor target) {
         this.target = target;
     }
@@ -41,7 +41,7 @@ final class Lane implements Executor {
             try {
                 task.run();
             } catch (RuntimeException | Error failed) {
-                target.execute(this::run); // the rest goes on
+                target.execute(this::run); // continue with the remaining tasks
                 throw failed;
             }
             task = next();

@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Publishes for the broker itself, on a lane of its own. Tries to open until the broker is ready
- * for it. Everything but the constructor is used on the lane.
+ * Publishes messages on behalf of the broker, on its own serial executor (the lane). Opening is
+ * retried until the broker is ready. Apart from construction, it is used only on the lane.
  */
 final class LanePublisher {
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -31,12 +31,12 @@ final class LanePublisher {
     private @Nullable Publisher publisher;
     private boolean closed;
 
-    /** Who uses it. On the lane. */
+    /** Callbacks for the owner of the publisher, invoked on the lane. */
     interface Events {
-        /** It publishes from now on; whatever the broker keeps is known. */
+        /** Called when the publisher is open and the broker has recovered its state. */
         void opened();
 
-        /** It takes messages again. */
+        /** Called when the publisher accepts messages again after backpressure. */
         void resumed();
     }
 
@@ -65,22 +65,22 @@ final class LanePublisher {
         events.opened();
     }
 
-    /** Whether it is open. */
+    /** Returns true if the publisher is open. */
     boolean isOpen() {
         return publisher != null;
     }
 
-    /** Whether more messages are welcome. */
+    /** Returns true if the publisher is open and applies no backpressure. */
     boolean takes() {
         return publisher != null && publisher.publishable();
     }
 
-    /** What takes messages, while it is open. */
+    /** Returns the underlying publisher, which must be open. */
     Publisher publisher() {
-        return Objects.requireNonNull(publisher, "not open");
+        return Objects.requireNonNull(publisher, "the internal publisher is not open");
     }
 
-    /** Closes it for good. */
+    /** Closes the publisher permanently. */
     void close() {
         closed = true;
         if (publisher != null) {

@@ -11,11 +11,12 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Regular expressions as RabbitMQ's users write them, who know Perl's (PCRE). Most mean the same
- * here; what would silently mean something else is refused, and says how to write it.
+ * Validates regular expressions that RabbitMQ users write in Perl syntax (PCRE). Most mean the same
+ * in Java. Constructs that would silently mean something else are rejected with a hint on how to
+ * rewrite them.
  */
 public final class PerlSyntax {
-    /** What stands for itself, a class in brackets, the beginning of a group with flags. */
+    /** Matches literal text, a character class in brackets, or the start of a group with flags. */
     private static final Pattern PARTS =
             Pattern.compile(
                     "\\\\Q.*?(?:\\\\E|$)|\\\\.|(?<class>\\[\\^?]?(?:\\[:\\^?\\w*:]|\\\\.|[^]\\\\])*])"
@@ -27,10 +28,10 @@ public final class PerlSyntax {
     private PerlSyntax() {}
 
     /**
-     * Checks an expression that somebody wants to be kept.
+     * Validates an expression before it is stored.
      *
-     * @param what it is, as errors name it
-     * @throws IllegalArgumentException naming the fault
+     * @param what the name of the expression in error texts
+     * @throws IllegalArgumentException if it is invalid or unsupported
      */
     public static void check(String what, String regex) {
         try {
@@ -56,17 +57,17 @@ public final class PerlSyntax {
 
     private static @Nullable String fault(@Nullable String brackets, @Nullable String flags) {
         if (flags != null && flags.matches(".*[Uud].*")) {
-            return "of the flags in (?" + flags + ") only i, m, s and x are known";
+            return "of the flags in (?" + flags + "), only i, m, s and x are supported";
         } else if (brackets == null) {
             return null;
         } else if (POSIX.matcher(brackets).matches()) {
-            return "write [" + brackets + "] for a class of characters";
+            return "write [" + brackets + "] for a POSIX character class";
         }
         Matcher posix = POSIX.matcher(brackets).region(1, brackets.length());
         while (posix.find()) {
             String alone = "[" + posix.group() + "]";
             if (RegularExpressions.compile(alone).pattern().equals(alone)) {
-                return "there is no class " + posix.group();
+                return "unknown POSIX character class " + posix.group();
             }
         }
         String rest =

@@ -26,9 +26,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The policies of one virtual host ({@link VirtualHost#policies}), kept in the broker's metadata.
- * Of each kind one at most applies to a queue or exchange: the one with the highest priority of
- * those that match. Any thread.
+ * The policies of one virtual host ({@link VirtualHost#policies}), stored in the broker's metadata.
+ * At most one policy of each kind applies to a queue or exchange: the matching one with the highest
+ * priority. Thread-safe.
  */
 public final class Policies {
     private static final Logger LOG = LoggerFactory.getLogger(Policies.class);
@@ -40,13 +40,11 @@ public final class Policies {
     private final Supplier<CompletionStage<Void>> applied;
     private final Map<Kind, Map<String, Entry>> all = new EnumMap<>(Kind.class);
 
-    /** Whose they are. */
+    /** The kinds of policies. */
     public enum Kind {
-        /**
-         * Of users: arguments of a declaration go before it, but of two limits the smaller holds.
-         */
+        /** A user policy. Declared arguments override it, but of two limits the smaller applies. */
         POLICY,
-        /** Of operators, who set limits that users cannot raise. */
+        /** An operator policy, which sets limits that users cannot raise. */
         OPERATOR_POLICY
     }
 
@@ -57,11 +55,11 @@ public final class Policies {
     }
 
     /**
-     * What applies to a queue or exchange.
+     * The policies that apply to a queue or exchange.
      *
      * @param policy null if none matches
      * @param operatorPolicy null if none matches
-     * @param definition of both together
+     * @param definition the merged settings of both
      */
     public record Effective(
             @Nullable Policy policy,
@@ -69,7 +67,10 @@ public final class Policies {
             Map<String, Object> definition) {}
 
     /**
-     * @param applied completes when all that is known here holds for every queue and exchange
+     * Creates an empty set of policies.
+     *
+     * @param applied supplies a stage that completes when the known policies are applied to every
+     *     queue and exchange
      */
     Policies(
             TenantId tenant,
@@ -89,7 +90,7 @@ public final class Policies {
         return all.getOrDefault(kind, Map.of());
     }
 
-    /** All of a kind, in the order of their names. */
+    /** Returns all policies of a kind, sorted by name. */
     public List<Policy> list(Kind kind) {
         return of(kind).values().stream().map(Entry::policy).toList();
     }
@@ -101,11 +102,11 @@ public final class Policies {
     }
 
     /**
-     * Adds a policy, or puts it in the place of the one of that name.
+     * Adds a policy, or replaces the one with the same name.
      *
-     * @return completes on the executor once it outlives a restart and holds for the queues and
-     *     exchanges that there are; true if it is new
-     * @throws IllegalArgumentException its definition is wrong; naming the fault
+     * @return a stage that completes on the executor when the policy is durable and applied to
+     *     existing queues and exchanges, with true if it is new
+     * @throws IllegalArgumentException if the policy is invalid
      */
     public CompletionStage<Boolean> put(Kind kind, Policy policy, Executor executor) {
         check(kind, policy);
@@ -119,8 +120,8 @@ public final class Policies {
         Set<String> idle = PolicyKeys.withoutEffect(policy.definition().keySet());
         if (!idle.isEmpty()) {
             LOG.warn(
-                    "Policy '{}' in vhost '{}': {} kept without effect, classic queues have no"
-                            + " mirrors",
+                    "Policy '{}' in vhost '{}' sets {}, which is stored but has no effect because"
+                            + " classic queues are not mirrored",
                     policy.name(),
                     VirtualHosts.name(tenant),
                     String.join(", ", idle));
@@ -130,9 +131,9 @@ public final class Policies {
     }
 
     /**
-     * Checks a policy that is to be put.
+     * Validates a policy before it is stored.
      *
-     * @throws IllegalArgumentException naming the fault
+     * @throws IllegalArgumentException if the policy is invalid
      */
     public static void check(Kind kind, Policy policy) {
         PerlSyntax.check("pattern", policy.pattern());
@@ -140,16 +141,16 @@ public final class Policies {
     }
 
     /**
-     * Takes a policy away.
+     * Deletes a policy.
      *
-     * @return as {@link #put}; false if there was none of that name
+     * @return a stage as for {@link #put}, with false if the policy did not exist
      */
     public CompletionStage<Boolean> delete(Kind kind, String name, Executor executor) {
         return replace(kind, name, null, MAX_TRIES)
                 .thenApplyAsync(before -> before != null, executor);
     }
 
-    /** Tries again if somebody else was quicker. */
+    /** Replaces a stored policy, and retries after a concurrent change. */
     private CompletionStage<@Nullable Policy> replace(
             Kind kind, String name, @Nullable Policy policy, int tries) {
         Policy before = find(kind, name);
@@ -167,13 +168,16 @@ public final class Policies {
                                 return applied.get().thenApply(_ -> before);
                             } else if (tries == 0) {
                                 throw new IllegalStateException(
-                                        "policy '" + name + "' changes all the time");
+                                        "policy '"
+                                                + name
+                                                + "' could not be updated because of repeated"
+                                                + " concurrent changes; try again");
                             }
                             return replace(kind, name, policy, tries - 1);
                         });
     }
 
-    /** A change was committed. */
+    /** Applies a committed change. A null policy is a deletion. */
     void defined(Kind kind, String name, @Nullable Policy policy) {
         if (policy == null) {
             of(kind).remove(name);
@@ -182,15 +186,15 @@ public final class Policies {
         }
     }
 
-    /** What applies to a queue. */
+    /** Returns the policies that apply to a queue. */
     public Effective ofQueue(DeclaredQueue queue) {
         return ofQueue(queue.name(), queue.type());
     }
 
     /**
-     * What applies to a queue of that name, whether it is there or not.
+     * Returns the policies that apply to a queue name, whether or not the queue exists.
      *
-     * @param type as {@link DeclaredQueue#type} says it
+     * @param type as returned by {@link DeclaredQueue#type}
      */
     Effective ofQueue(String queue, Policy.Target type) {
         return effective(
@@ -200,7 +204,7 @@ public final class Policies {
                                 && PolicyKeys.areForQueue(type, it.definition().keySet()));
     }
 
-    /** What applies to an exchange of that name, whether it is there or not. */
+    /** Returns the policies that apply to an exchange name, whether or not the exchange exists. */
     public Effective ofExchange(String exchange) {
         return effective(exchange, it -> it.target().isExchange());
     }

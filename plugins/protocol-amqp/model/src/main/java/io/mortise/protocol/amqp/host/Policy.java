@@ -12,18 +12,20 @@ import java.util.Map;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Arguments for all queues and exchanges whose name matches.
+ * A set of arguments for all queues and exchanges whose name matches a pattern.
  *
- * @param pattern regular expression, found anywhere in the name
- * @param priority of the policies that match, the one with the highest applies alone
- * @param definition settings as the arguments are called, without their {@code x-}; values are
- *     String, Long, Boolean or a List of them
+ * @param pattern a regular expression that may match anywhere in the name
+ * @param priority only the matching policy with the highest priority applies
+ * @param definition the settings, named like the arguments without the {@code x-} prefix; each
+ *     value is a String, Long, Boolean or a List of these
  */
 public record Policy(
         String name, String pattern, Target target, long priority, Map<String, Object> definition) {
 
     /**
-     * @throws IllegalArgumentException naming the fault, as RabbitMQ does
+     * Validates the policy.
+     *
+     * @throws IllegalArgumentException if it is invalid, with RabbitMQ's error text
      */
     public Policy {
         try {
@@ -42,7 +44,7 @@ public record Policy(
         definition = Map.copyOf(settings);
     }
 
-    /** What a policy is for. */
+    /** The kinds of objects that a policy applies to. */
     public enum Target {
         ALL,
         QUEUES,
@@ -51,16 +53,16 @@ public record Policy(
         STREAMS,
         EXCHANGES;
 
-        /** As policies write it. */
+        /** Returns the name used in a policy's {@code apply-to} field. */
         public String wireName() {
             return name().toLowerCase(Locale.ROOT);
         }
 
         /**
-         * The target of that name.
+         * Returns the target with the given name.
          *
-         * @param name null: all
-         * @throws IllegalArgumentException there is none
+         * @param name the name, or null for all
+         * @throws IllegalArgumentException if the name is unknown
          */
         public static Target of(@Nullable String name) {
             for (Target target : values()) {
@@ -76,9 +78,9 @@ public record Policy(
         }
 
         /**
-         * Whether it is for queues of a type.
+         * Returns true if this target includes queues of a type.
          *
-         * @param type as {@link DeclaredQueue#type} says it
+         * @param type as returned by {@link DeclaredQueue#type}
          */
         boolean isQueue(Target type) {
             return this == ALL || this == QUEUES || this == type;

@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What may be set by policies: RabbitMQ's keys, values and words. */
+/** The keys that policies may set, with RabbitMQ's valid values and error texts. */
 final class PolicyKeys {
     private static final Map<String, Rule> RULES = new HashMap<>();
 
-    /** What an operator may set: there the smaller value holds, if both set it. */
+    /** The limits that operator policies may set. If both policies set one, the smaller applies. */
     private static final Set<String> LIMITS =
             Set.of(
                     "expires",
@@ -31,7 +31,7 @@ final class PolicyKeys {
     private static final String RETRY_MIN = "delayed-retry-min";
     private static final String RETRY_MAX = "delayed-retry-max";
 
-    /** Of classic queues that had copies on other nodes: kept for those who bring them along. */
+    /** The keys of mirrored classic queues, which are accepted for compatibility. */
     private static final Set<String> OF_MIRRORS =
             Set.of(
                     "ha-mode",
@@ -45,7 +45,9 @@ final class PolicyKeys {
     private static final Set<String> OTHERS_OF_OPERATORS =
             Set.of(DELIVERY_LIMIT, "queue-version", "overflow", RETRY_TYPE, RETRY_MIN, RETRY_MAX);
 
-    /** Keys that a type of queue does not know: a policy with one of them is not for it. */
+    /**
+     * The keys that a queue type does not support. A policy with one does not apply to that type.
+     */
     private static final Map<Target, Set<String>> FOREIGN =
             Map.of(
                     Target.CLASSIC_QUEUES,
@@ -86,7 +88,9 @@ final class PolicyKeys {
                             RETRY_MAX));
 
     /**
-     * @param what as errors name it
+     * The validation rule of a key.
+     *
+     * @param what the name of the value in error texts
      */
     private record Rule(String what, Predicate<Object> valid) {}
 
@@ -154,9 +158,9 @@ final class PolicyKeys {
     }
 
     /**
-     * Checks a definition.
+     * Validates a policy definition.
      *
-     * @throws IllegalArgumentException naming the fault
+     * @throws IllegalArgumentException if the definition is invalid
      */
     static void check(Policies.Kind kind, Map<String, Object> definition) {
         if (definition.isEmpty()) {
@@ -192,21 +196,21 @@ final class PolicyKeys {
         }
     }
 
-    /** Those that are kept, and change nothing. */
+    /** Returns those of the keys that are stored but have no effect. */
     static Set<String> withoutEffect(Set<String> keys) {
         return keys.stream()
                 .filter(OF_MIRRORS::contains)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whether queues of a type know every key. */
+    /** Returns true if queues of the type support all the keys. */
     static boolean areForQueue(Target type, Set<String> keys) {
         Set<String> foreign = FOREIGN.getOrDefault(type, Set.of());
         return keys.stream().noneMatch(foreign::contains)
                 && (type == Target.CLASSIC_QUEUES || withoutEffect(keys).isEmpty());
     }
 
-    /** What holds if a policy and an operator's both set a key. */
+    /** Returns the effective value of a key that both a policy and an operator policy set. */
     static Object merge(String key, Object value, Object ofOperator) {
         if (LIMITS.contains(key)) {
             return Math.min((Long) value, (Long) ofOperator);
@@ -219,7 +223,7 @@ final class PolicyKeys {
         };
     }
 
-    /** Of delivery limits a negative one is none. */
+    /** Returns the smaller of two delivery limits, where a negative value means unlimited. */
     static long smallerLimit(long one, long other) {
         return one < 0 || other < 0 ? Math.max(one, other) : Math.min(one, other);
     }

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Deletes queues that nobody has used for as long as they say ({@code x-expires}). A start of the
- * broker counts as a use. Any thread.
+ * Deletes queues that have been unused for the time given by {@code x-expires}. A broker start
+ * counts as a use. Thread-safe.
  */
 final class QueueExpiry implements AutoCloseable {
-    /** A queue in use is looked at no more often. */
+    /** The minimum interval between two checks of a queue that is in use. */
     private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Clock clock;
@@ -25,7 +25,9 @@ final class QueueExpiry implements AutoCloseable {
     private final ConcurrentMap<DeclaredQueue, Registration> timers = new ConcurrentHashMap<>();
 
     /**
-     * @param deletion told a queue that is to go, unless it is used again
+     * Creates the expiry service.
+     *
+     * @param deletion called with an expired queue, to delete it unless it is in use again
      */
     QueueExpiry(Clock clock, Scheduler scheduler, Consumer<DeclaredQueue> deletion) {
         this.clock = clock;
@@ -33,7 +35,7 @@ final class QueueExpiry implements AutoCloseable {
         this.deletion = deletion;
     }
 
-    /** The queue is new here, or is treated otherwise now. */
+    /** Restarts the timer of a queue that is new or whose settings have changed. */
     void look(DeclaredQueue queue) {
         timers.compute(
                 queue,
@@ -48,7 +50,7 @@ final class QueueExpiry implements AutoCloseable {
                 });
     }
 
-    /** The queue is gone. */
+    /** Cancels the timer of a deleted queue. */
     void forget(DeclaredQueue queue) {
         Registration timer = timers.remove(queue);
         if (timer != null) {
@@ -68,7 +70,7 @@ final class QueueExpiry implements AutoCloseable {
                     long expires = TimeUnit.MILLISECONDS.toNanos(queue.settings().expiresMillis());
                     long left = queue.usedNanos() + expires - clock.nanoTime();
                     idle[0] = left <= 0 && !queue.hasConsumers();
-                    // Whoever leaves counts as a use then.
+                    // A consumer that leaves later counts as a use.
                     return schedule(queue, idle[0] ? expires : Math.max(left, MIN_NANOS));
                 });
         if (idle[0]) {

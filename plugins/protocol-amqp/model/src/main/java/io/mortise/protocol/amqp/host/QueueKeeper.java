@@ -36,9 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Sees to the queues of one virtual host whoever is connected: that each is treated as its
- * arguments and the policies say, that idle ones go, and that dead letters are delivered. Any
- * thread.
+ * Maintains the queues of one virtual host independently of client connections: applies arguments
+ * and policies, deletes expired queues and forwards dead letters. Thread-safe.
  */
 final class QueueKeeper implements LanePublisher.Events {
     private static final Logger LOG = LoggerFactory.getLogger(QueueKeeper.class);
@@ -51,7 +50,7 @@ final class QueueKeeper implements LanePublisher.Events {
     private final ProtocolContext context;
     private final CountDownLatch recovered = new CountDownLatch(1);
 
-    /** Most queues are declared like the one before: they have them in common. */
+    /** The most recent settings, shared to save memory, because most queues have equal settings. */
     private volatile QueueSettings last = QueueSettings.of(FieldTable.EMPTY, Map.of());
 
     QueueKeeper(VirtualHost host, TenantId tenant, ProtocolContext context) {
@@ -72,11 +71,12 @@ final class QueueKeeper implements LanePublisher.Events {
                         context.metrics()
                                 .counter(
                                         "mortise_amqp_dead_letters_held_total",
-                                        "Dead letters that no queue took, tried again later"));
+                                        "Dead letters that no queue accepted and that are retried"
+                                                + " later"));
         this.expiry = new QueueExpiry(context.clock(), context.scheduler(), this::expire);
     }
 
-    /** Begins. All policies are known. */
+    /** Starts the background work. All policies must be loaded. */
     void start() {
         publisher.lane().execute(publisher::open);
     }
@@ -98,11 +98,13 @@ final class QueueKeeper implements LanePublisher.Events {
         deadLetters.resume();
     }
 
-    /** How a queue is to be treated that is declared so. */
+    /** Returns the effective settings for a queue with this name and these arguments. */
     QueueSettings settings(String name, FieldTable arguments) {
         QueueSettings settings;
         if (StreamArguments.isStream(arguments)) {
-            settings = QueueSettings.of(FieldTable.EMPTY, Map.of()); // its log is what has limits
+            settings =
+                    QueueSettings.of(
+                            FieldTable.EMPTY, Map.of()); // a stream's limits apply to its log
         } else {
             Map<String, Object> policies = policies(name, arguments);
             settings = QueueSettings.of(arguments, policies);
@@ -116,12 +118,12 @@ final class QueueKeeper implements LanePublisher.Events {
         return settings;
     }
 
-    /** What policies say of a queue that is declared so. */
+    /** Returns the merged policy definition for a queue with this name and these arguments. */
     Map<String, Object> policies(String name, FieldTable arguments) {
         return host.policies().ofQueue(name, DeclaredQueue.type(arguments)).definition();
     }
 
-    /** A queue is known from now on. */
+    /** Starts maintaining a queue. */
     void added(DeclaredQueue queue) {
         change(queue);
         look(queue);
@@ -133,16 +135,16 @@ final class QueueKeeper implements LanePublisher.Events {
     }
 
     /**
-     * Completes when no dead letter of the queue waits any more, or has for too long: whoever
-     * rejects a message and then deletes the queue finds it where it was to go.
+     * Completes when the queue has no pending dead letters, or after a timeout. This ensures that a
+     * message is dead-lettered if a client rejects it and then deletes the queue.
      */
     CompletionStage<Void> drained(DeclaredQueue queue, Executor executor) {
         return departed(queue, true).thenApplyAsync(it -> it, executor);
     }
 
     /**
-     * Completes when what has died in these queues is where it was to go, but for letters that no
-     * queue takes.
+     * Completes when the dead letters of these queues are forwarded, except those that no queue
+     * accepts.
      */
     CompletionStage<Void> departed(Collection<DeclaredQueue> queues, Executor executor) {
         return CompletableFuture.allOf(
@@ -163,9 +165,9 @@ final class QueueKeeper implements LanePublisher.Events {
     }
 
     /**
-     * Policies have changed.
+     * Applies changed policies to the queues.
      *
-     * @return completes once they hold for every queue
+     * @return a stage that completes when every queue is updated
      */
     CompletionStage<Void> apply(Collection<DeclaredQueue> queues) {
         List<CompletableFuture<?>> changes = new ArrayList<>();
@@ -200,9 +202,12 @@ final class QueueKeeper implements LanePublisher.Events {
                 .exceptionally(failure -> unchanged(queue, failure));
     }
 
-    /** It is gone, or the broker stops. */
+    /** Logs a failed update, which happens if the queue was deleted or the broker is stopping. */
     private static @Nullable Void unchanged(DeclaredQueue queue, Throwable failure) {
-        LOG.debug("Queue '{}' is treated as before", queue.name(), failure);
+        LOG.debug(
+                "Cannot apply the new settings of queue '{}'; it keeps its previous settings",
+                queue.name(),
+                failure);
         return null;
     }
 
@@ -225,7 +230,7 @@ final class QueueKeeper implements LanePublisher.Events {
     }
 
     /**
-     * A full queue has refused a message, which is a dead letter of it then.
+     * Dead-letters a message that a full queue refused.
      *
      * @param payload taken
      */
@@ -264,10 +269,10 @@ final class QueueKeeper implements LanePublisher.Events {
     }
 
     /**
-     * Publishes for the administration.
+     * Publishes a message for the administration API.
      *
      * @param message its payload is taken
-     * @return completes once it is durable
+     * @return a stage that completes when the message is durable
      */
     CompletionStage<Void> publish(Message message) {
         var done = new CompletableFuture<Void>();
@@ -296,7 +301,7 @@ final class QueueKeeper implements LanePublisher.Events {
         return done;
     }
 
-    /** Lets go of everything that the broker would call back. */
+    /** Closes all timers and consumers, so that the broker invokes no further callbacks. */
     void close() throws InterruptedException {
         expiry.close();
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -311,7 +316,11 @@ final class QueueKeeper implements LanePublisher.Events {
         try {
             done.get(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Dead letters of vhost '{}' do not end", host.name(), e);
+            LOG.warn(
+                    "Dead letter forwarding of vhost '{}' did not stop in time; closing without"
+                            + " waiting for it",
+                    host.name(),
+                    e);
         }
     }
 }

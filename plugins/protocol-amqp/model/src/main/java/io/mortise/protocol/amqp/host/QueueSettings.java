@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * How a queue is treated: what its arguments and the policies that apply to it make together.
+ * The effective settings of a queue, merged from its arguments and the policies that apply.
  *
- * @param options what the broker does with its messages
- * @param expiresMillis it is deleted when nobody has used it for so long; -1: never
- * @param deadLetters where messages go that nobody acknowledged; null: nowhere
- * @param refusedAreDead whether messages that a full queue refuses go there too
+ * @param options the options of the broker's queue
+ * @param expiresMillis the idle time after which the queue is deleted, or -1 for never
+ * @param deadLetters the target for dead letters, or null if there is none
+ * @param refusedAreDead whether messages that the full queue refuses are dead-lettered too
  */
 public record QueueSettings(
         QueueOptions options,
@@ -30,26 +30,26 @@ public record QueueSettings(
     private static final long QUORUM_CONSUMER_TIMEOUT_MILLIS = 1_800_000;
 
     /**
-     * Where dead letters go.
+     * The destination of a queue's dead letters.
      *
-     * @param exchange may not be there
-     * @param routingKey null: the message's own
-     * @param untilRouted whether one that no queue takes is kept and tried again, not dropped
+     * @param exchange the exchange, which need not exist
+     * @param routingKey the routing key, or null to keep the message's own
+     * @param untilRouted whether a dead letter that no queue accepts is retried instead of dropped
      */
     public record DeadLetterTarget(
             String exchange, @Nullable String routingKey, boolean untilRouted) {}
 
     /**
-     * Puts them together.
+     * Merges arguments and policies into settings.
      *
-     * @param arguments of the declaration, checked
-     * @param policies what {@link Policies} say
+     * @param arguments the validated arguments of the declaration
+     * @param policies the merged definition from {@link Policies}
      */
     static QueueSettings of(FieldTable arguments, Map<String, Object> policies) {
         return new Sources(arguments, policies).settings();
     }
 
-    /** Whether publishing may make a dead letter at once. */
+    /** Returns true if publishing to the queue may create a dead letter immediately. */
     boolean loses() {
         return deadLetters != null
                 && (options.maxMessages() >= 0
@@ -57,18 +57,18 @@ public record QueueSettings(
                         || options.messageTtlMillis() == 0);
     }
 
-    /** Whether the arguments are those of a quorum queue. */
+    /** Returns true if the arguments declare a quorum queue. */
     static boolean isQuorum(FieldTable arguments) {
         FieldValue type = arguments.get("x-queue-type");
         return type != null && "quorum".equals(type.value());
     }
 
-    /** The two that a setting may come from; each has its rule for when both have it. */
+    /** The two sources of settings. Each setting has its own rule of precedence. */
     private record Sources(FieldTable arguments, Map<String, Object> policies) {
         QueueSettings settings() {
             boolean quorum = isQuorum(arguments);
             String overflow = quorum ? policyFirst("overflow") : argumentFirst("overflow");
-            // Quorum queues know no reject-publish-dlx.
+            // Quorum queues do not support reject-publish-dlx.
             boolean refuses =
                     "reject-publish".equals(overflow)
                             || !quorum && "reject-publish-dlx".equals(overflow);
@@ -131,7 +131,10 @@ public record QueueSettings(
                     : RetryDelay.NONE;
         }
 
-        /** The smaller number, or what holds if there is none. */
+        /**
+         * Returns the smaller of the argument and the policy value, or {@code absent} if neither is
+         * set.
+         */
         private long least(String key, long absent) {
             long argued = argument(key) instanceof Long number ? number : Long.MAX_VALUE;
             long ruled = policies.get(key) instanceof Long number ? number : Long.MAX_VALUE;

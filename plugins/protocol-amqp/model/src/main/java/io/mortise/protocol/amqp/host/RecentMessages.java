@@ -17,17 +17,19 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The last messages of exchanges that give them to queues which are bound later. In memory: a start
- * begins without, as with RabbitMQ. Any thread.
+ * The latest messages of recent-history exchanges, which are replayed to queues that are bound
+ * later. As in RabbitMQ, they are kept in memory and lost at a restart. Thread-safe.
  */
 public final class RecentMessages {
-    /** Of one exchange; beyond, the oldest go. */
+    /** The size limit for one exchange, above which the oldest messages are dropped. */
     private static final long MAX_BYTES = 16 * 1024 * 1024;
 
-    /** Of all exchanges of a virtual host; beyond it, the one that adds gives up its oldest. */
+    /**
+     * The size limit for a virtual host, above which the adding exchange drops its oldest messages.
+     */
     private static final long MAX_TOTAL_BYTES = 64 * 1024 * 1024;
 
-    /** Counted for each message in the total, beside its properties and body. */
+    /** The bytes that each message adds to the total, in addition to its properties and body. */
     private static final int OVERHEAD_BYTES = 256;
 
     private static final String NOT_KEPT = "x-recent-history-no-store";
@@ -41,9 +43,9 @@ public final class RecentMessages {
             String exchange, String routingKey, BasicProperties properties, byte[] body) {}
 
     /**
-     * Keeps a message where exchanges do that.
+     * Stores a message in the history of each recent-history exchange that it passed.
      *
-     * @param exchange that it is published to
+     * @param exchange the exchange that it was published to
      * @param body borrowed
      */
     public void remember(
@@ -62,7 +64,7 @@ public final class RecentMessages {
         }
     }
 
-    /** Unless the message says otherwise. */
+    /** Stores a message in the exchange's history, unless its no-store header is set. */
     private void remember(Exchange exchange, Remembered message) {
         FieldValue notKept = message.properties().headers().get(NOT_KEPT);
         if (notKept == null || !Boolean.TRUE.equals(notKept.value())) {
@@ -71,13 +73,13 @@ public final class RecentMessages {
         }
     }
 
-    /** What an exchange remembers, oldest first. */
+    /** Returns the history of an exchange, oldest first. */
     public List<Remembered> of(String exchange) {
         History history = all.get(exchange);
         return history == null ? List.of() : history.messages();
     }
 
-    /** The exchange is gone. */
+    /** Discards the history of a deleted exchange. */
     void forget(String exchange) {
         History history = all.remove(exchange);
         if (history != null) {

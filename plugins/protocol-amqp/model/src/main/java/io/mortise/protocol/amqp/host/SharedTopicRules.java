@@ -15,16 +15,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a user's topic permission for {@code amq.topic} says to other protocols, as rules: all
- * topics are denied but those whose address, {@code a/b} for the key {@code a.b}, has a match.
+ * Translates a user's topic permission for {@code amq.topic} into access rules for other protocols.
+ * The rules deny every topic whose address ({@code a/b} for the key {@code a.b}) does not match.
  */
 final class SharedTopicRules {
-    /** Topics of other exchanges are no matter of amq.topic. */
+    /** The start of each rule's pattern. It excludes the topics of other exchanges. */
     private static final String BEFORE = "^(?!amq\\.)(?!(?s:.*)(?:";
 
     private static final String BEHIND = "))";
 
-    /** Where a dot is one: quoted, after a backslash, in brackets. */
+    /** Matches the places where a dot is literal: quoted, escaped or in brackets. */
     private static final Pattern LITERAL =
             Pattern.compile("\\\\Q.*?\\\\E|\\\\.|\\[(?:\\\\.|[^]\\\\])*]", Pattern.DOTALL);
 
@@ -49,7 +49,7 @@ final class SharedTopicRules {
                 operation);
     }
 
-    /** Those that {@link #of} had made. */
+    /** Returns the rules that {@link #of} created for a user. */
     static List<AccessRule> find(Collection<AccessRule> rules, String user) {
         return rules.stream()
                 .filter(
@@ -62,12 +62,12 @@ final class SharedTopicRules {
                 .toList();
     }
 
-    /** To an AMQP client its id is a text like others. */
+    /** Restores the client id placeholder, which is quoted as literal text for AMQP clients. */
     private static String ofClients(String regex) {
         return regex.replace(Pattern.quote(AccessRule.CLIENT_ID), AccessRule.CLIENT_ID);
     }
 
-    /** A regular expression for routing keys as one for addresses: dots that mean dots change. */
+    /** Converts a routing key expression to an address expression: literal dots become slashes. */
     static String ofAddresses(String regex) {
         return LITERAL.matcher(regex)
                 .replaceAll(

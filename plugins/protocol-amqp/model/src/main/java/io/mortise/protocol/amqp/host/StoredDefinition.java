@@ -22,11 +22,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Exchanges, bindings, policies and topic permissions as the metadata keeps them: {@code
- * exchange/<tenant>/<name>} with what it was declared as, {@code binding/<tenant>/<all of it>} with
+ * Encodes exchanges, bindings, policies and topic permissions as metadata definitions: {@code
+ * exchange/<tenant>/<name>} with the declaration, {@code binding/<tenant>/<encoded binding>} with
  * an empty text, {@code policy/<tenant>/<name>} and {@code operator-policy/<tenant>/<name>} with
- * what it sets, {@code topic-permission/<tenant>/<user and exchange>} with its expressions. What
- * AMQP has a table for is a field table, in base64.
+ * the policy, and {@code topic-permission/<tenant>/<user and exchange>} with the expressions.
+ * Structured values are field tables in base64.
  */
 final class StoredDefinition {
     private static final String EXCHANGE = "exchange/";
@@ -37,17 +37,17 @@ final class StoredDefinition {
 
     private StoredDefinition() {}
 
-    /** Takes what was read. */
+    /** Receives decoded definitions. */
     interface Reader {
-        /** An exchange, or only its name if it is gone. */
+        /** Receives an exchange, which is null if it was deleted. */
         void exchange(TenantId tenant, String name, @Nullable Exchange it);
 
         void binding(TenantId tenant, Binding binding, boolean present);
 
-        /** A policy, or only its name if it is gone. */
+        /** Receives a policy, which is null if it was deleted. */
         void policy(TenantId tenant, Policies.Kind kind, String name, @Nullable Policy it);
 
-        /** A user's topic permission for an exchange, or only whose it was if it is gone. */
+        /** Receives a user's topic permission for an exchange, which is null if it was deleted. */
         void topicPermission(
                 TenantId tenant, String user, String exchange, @Nullable TopicPermission it);
     }
@@ -80,7 +80,7 @@ final class StoredDefinition {
         return prefix + tenant.name() + "/" + policy;
     }
 
-    /** The same for equal policies. */
+    /** Encodes a policy. Equal policies have the same text. */
     static String text(Policy policy) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("pattern", policy.pattern());

@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The arguments of a queue of type stream, and what they are as configs of its topic. */
+/** Validates the arguments of a stream queue and converts them to configs of its topic. */
 public final class StreamArguments {
     private static final String MAX_AGE = "x-max-age";
     private static final String MAX_BYTES = "x-max-length-bytes";
     private static final String SEGMENT_BYTES = "x-stream-max-segment-size-bytes";
 
-    /** What both a client and a stream know by that name; the last three change nothing here. */
+    /** The arguments that streams accept. The last three have no effect. */
     private static final Set<String> KNOWN =
             Set.of(
                     "x-queue-type",
@@ -31,12 +31,12 @@ public final class StreamArguments {
                     "x-initial-cluster-size",
                     "x-queue-leader-locator");
 
-    /** Two declarations must agree on these. */
+    /** The arguments that must be equal in a redeclaration. */
     public static final List<String> COMPARED = List.of("x-queue-type", MAX_AGE, MAX_BYTES);
 
     private static final Pattern AGE = Pattern.compile("(\\d{1,9})([YMDhms])");
 
-    /** More than a thousand years, and far from where sums with it overflow. */
+    /** The maximum age: over a thousand years, but small enough that sums do not overflow. */
     private static final long MAX_MILLIS = 1L << 45;
 
     private static final long MIN_SEGMENT = 1 << 20;
@@ -45,16 +45,16 @@ public final class StreamArguments {
 
     private StreamArguments() {}
 
-    /** Whether a queue with these arguments is a stream. */
+    /** Returns true if the arguments declare a stream. */
     public static boolean isStream(FieldTable arguments) {
         FieldValue type = arguments.get("x-queue-type");
         return type != null && "stream".equals(type.value());
     }
 
     /**
-     * Checks a declaration.
+     * Validates a stream declaration.
      *
-     * @param queue as errors name it
+     * @param queue the queue as named in error texts
      * @throws AmqpException PRECONDITION_FAILED
      */
     public static void check(DeclaredQueue.Wanted wanted, String queue) {
@@ -100,8 +100,8 @@ public final class StreamArguments {
     }
 
     /**
-     * The configs of the topic: nothing goes unless an argument or a policy says so, and of two the
-     * smaller holds.
+     * Returns the configs of a stream's topic. Retention is unlimited unless an argument or a
+     * policy limits it; if both do, the smaller limit applies.
      */
     static Map<String, String> configs(FieldTable arguments, Map<String, Object> policies) {
         Map<String, String> configs = new HashMap<>();
@@ -124,7 +124,7 @@ public final class StreamArguments {
         return configs;
     }
 
-    /** Of two limits the smaller; -1 is none. */
+    /** Returns the smaller of two limits, where -1 means unlimited. */
     private static long least(long one, long other) {
         return one < 0 || other < 0 ? Math.max(one, other) : Math.min(one, other);
     }
@@ -134,7 +134,9 @@ public final class StreamArguments {
         return value != null && value.value() instanceof Long number ? number : absent;
     }
 
-    /** Milliseconds of {@code 7D}, {@code 12h}: RabbitMQ's way to say how long; -1 if it is not. */
+    /**
+     * Parses a RabbitMQ duration such as {@code 7D} or {@code 12h} to milliseconds; -1 if invalid.
+     */
     public static long ageMillis(FieldValue value) {
         Matcher age = AGE.matcher(value.value() instanceof String text ? text : "");
         if (!age.matches()) {

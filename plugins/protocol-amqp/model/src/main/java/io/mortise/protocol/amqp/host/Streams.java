@@ -21,15 +21,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The logs of queues of type stream: each has a topic of its own with one partition, so that an
- * offset says where a message is. Any thread; stages complete on the metadata thread.
+ * Manages the logs of stream queues. Each stream has its own topic with one partition, so an offset
+ * identifies a message. Thread-safe; stages complete on the metadata thread.
  */
 public final class Streams {
     private final TenantId tenant;
     private final Topics topics;
     private final Queues queues;
 
-    /** Names of all; null until somebody asks, when all that were there before are known. */
+    /**
+     * The names of all streams. Null until first use, when all stored queues have been recovered.
+     */
     private volatile @Nullable Set<String> names;
 
     Streams(TenantId tenant, Topics topics, Queues queues) {
@@ -38,7 +40,7 @@ public final class Streams {
         this.queues = queues;
     }
 
-    /** Whether the queue of that name is a stream. */
+    /** Returns true if the queue with that name is a stream. */
     boolean contains(String queue) {
         return names().contains(queue);
     }
@@ -62,7 +64,9 @@ public final class Streams {
         return known;
     }
 
-    /** Makes the log of a queue that is not there; what an earlier one of that name left goes. */
+    /**
+     * Creates the log of a new stream, after deleting any log left by an earlier one of that name.
+     */
     CompletionStage<Void> create(DeclaredQueue.Wanted wanted, Map<String, Object> policies) {
         TopicSpec spec =
                 new TopicSpec(
@@ -76,7 +80,7 @@ public final class Streams {
                 .thenAccept(_ -> names().add(wanted.name()));
     }
 
-    /** Has the log of a queue keep what its arguments and the policies say. */
+    /** Updates the retention of a stream's log from its arguments and the policies. */
     CompletionStage<Void> configure(DeclaredQueue queue, Map<String, Object> policies) {
         Topic topic = topics.find(tenant, Addresses.topicOfStream(queue.name()));
         Map<String, String> configs = StreamArguments.configs(queue.arguments(), policies);
@@ -92,16 +96,16 @@ public final class Streams {
         return topic == null ? CompletableFuture.completedFuture(null) : topics.delete(topic.id());
     }
 
-    /** How many messages the log of a queue has. */
+    /** Returns the number of messages in a stream's log. */
     public long size(DeclaredQueue queue) {
         Partition log = log(queue);
         return log == null ? 0 : Math.max(0, log.highWatermark() - log.logStartOffset());
     }
 
     /**
-     * How a stream stands: its log has what the queue behind it does not.
+     * Returns the counts of a stream. Message counts come from its log, because its queue is empty.
      *
-     * @param ofQueue which knows the consumers
+     * @param ofQueue the queue's counts, which supply the number of consumers
      */
     public QueueCounts counts(DeclaredQueue queue, QueueCounts ofQueue) {
         Partition log = log(queue);

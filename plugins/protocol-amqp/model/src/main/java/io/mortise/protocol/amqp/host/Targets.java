@@ -33,19 +33,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Where a message to one exchange with one routing key is appended.
+ * The append targets of a message with a given exchange and routing key.
  *
- * @param addresses where it is due at once
- * @param chosen whether the first of them is what the client made of it, in the space that all
- *     protocols share
- * @param delayed where it is due when it says
- * @param remembering exchanges that keep it for queues which are bound later
- * @param queues that get it; one that none gets may still be for other protocols
- * @param bounded those of them that refuse messages when they are full
- * @param mortal names of those where one dies at once when they are full, to go elsewhere
- * @param refusing full queues that it was routed to and that do not get it
- * @param toQuorum whether it was routed to a quorum queue
- * @param origin exchange and routing key, as the log has them
+ * @param addresses the addresses for immediate delivery
+ * @param chosen whether the client chose the first address, in the address space that all protocols
+ *     share
+ * @param delayed the addresses for delivery after the message's delay
+ * @param remembering the exchanges that keep the message for queues that are bound later
+ * @param queues the queues that receive the message; if there are none, other protocols may still
+ *     receive it
+ * @param bounded the receiving queues that refuse messages when they are full
+ * @param mortal the names of the receiving queues in which a publish may create a dead letter
+ *     immediately
+ * @param refusing the full queues that the message was routed to and that do not receive it
+ * @param toQuorum whether the message was routed to a quorum queue
+ * @param origin the exchange and routing key, encoded as in the log
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Targets(
@@ -61,8 +63,8 @@ public record Targets(
         byte[] origin) {
 
     /**
-     * Finds them: one append for all queues that an address reaches, and one for each of the
-     * others.
+     * Routes a message. One append serves all queues that read the exchange's address, and every
+     * other queue gets its own append.
      */
     public static Targets find(
             VirtualHost host, Exchange exchange, RoutingKeys keys, BasicProperties properties) {
@@ -112,7 +114,7 @@ public record Targets(
         return !queues.isEmpty() || !refusing.isEmpty();
     }
 
-    /** How often it is appended. */
+    /** Returns the number of appends. */
     public int count() {
         return addresses.size() + delayed.size();
     }
@@ -146,7 +148,9 @@ public record Targets(
                 origin);
     }
 
-    /** Completes when {@link #admitted} knows of every message that was safe before this call. */
+    /**
+     * Completes when {@link #admitted} reflects every message that was durable before this call.
+     */
     public CompletionStage<Void> counted() {
         return CompletableFuture.allOf(
                 bounded.stream()
@@ -155,8 +159,9 @@ public record Targets(
     }
 
     /**
-     * The same without some of the queues; nobody else sees the message then either. Where one of
-     * them was to get it later, all do.
+     * Returns these targets without the excluded queues. If any are excluded, each remaining queue
+     * gets its own append, so no other reader sees the message, and if any target was delayed, all
+     * are.
      */
     Targets without(Set<String> excluded, VirtualHost host) {
         if (excluded.isEmpty()) {
@@ -179,11 +184,11 @@ public record Targets(
     }
 
     /**
-     * Appends a message everywhere.
+     * Appends a message to all target addresses.
      *
-     * @param keys by which it came, where the properties do not say it; or null
+     * @param keys the routing keys if they cannot be derived from the properties, or null
      * @param body borrowed
-     * @param outcome told {@link #count} times
+     * @param outcome called {@link #count} times
      */
     public void append(
             Publisher publisher,
@@ -198,7 +203,9 @@ public record Targets(
             return;
         }
         long millis = Delay.millis(properties);
-        if (millis > 0) { // appended now like any other, so that it is as safe; queues hold it back
+        if (millis
+                > 0) { // Append now, so that the message is as durable as any other. Queues hold it
+            // back.
             BasicProperties over = Delay.over(properties, millis);
             headers = Delay.due(headers(over, keys), clock.wallMillis() + millis);
         }
@@ -232,7 +239,8 @@ public record Targets(
             if (chosen && i == 0) {
                 publisher.publish(message, outcome);
             } else {
-                publisher.publishAuthorized(message, outcome); // the right is one to the exchange
+                publisher.publishAuthorized(
+                        message, outcome); // authorized for the exchange, not the topic
             }
         }
     }

@@ -12,20 +12,20 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Which routing keys of a topic exchange a user may publish with, and bind by.
+ * The routing keys with which a user may publish to and bind to a topic exchange.
  *
- * @param write regular expression, found anywhere in the key; {@code {username}} and {@code
- *     {vhost}} in it stand for the names, and {@code {client_id}} for the id of an MQTT client, but
- *     for itself to others; an empty one is for the empty key alone
- * @param read the same
+ * @param write a regular expression that may match anywhere in the key; an empty one matches only
+ *     the empty key. {@code {username}} and {@code {vhost}} are replaced by the names. {@code
+ *     {client_id}} is replaced by the id of an MQTT client and is literal text for other clients
+ * @param read the expression for binding keys, with the same syntax
  */
 public record TopicPermission(String user, String exchange, String write, String read) {
     private static final Pattern VARIABLE = Pattern.compile("\\{(username|vhost|client_id)}");
 
     /**
-     * Checks what it says.
+     * Validates both expressions.
      *
-     * @throws IllegalArgumentException naming the fault
+     * @throws IllegalArgumentException if an expression is invalid
      */
     void check(String virtualHost) {
         for (Operation right : List.of(Operation.WRITE, Operation.READ)) {
@@ -36,7 +36,7 @@ public record TopicPermission(String user, String exchange, String write, String
     }
 
     /**
-     * The regular expression for a right, with the names in it, as it is for AMQP clients.
+     * Compiles the expression of an operation for AMQP clients, with the variables replaced.
      *
      * @param right {@link Operation#WRITE} or {@link Operation#READ}
      * @throws IllegalArgumentException as {@link #check}
@@ -51,7 +51,7 @@ public record TopicPermission(String user, String exchange, String write, String
                                     .replaceAll(it -> value(it.group(1), virtualHost)));
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "'" + regex + "' is no regular expression: " + e.getDescription(), e);
+                    "'" + regex + "' is not a valid regular expression: " + e.getDescription(), e);
         }
     }
 

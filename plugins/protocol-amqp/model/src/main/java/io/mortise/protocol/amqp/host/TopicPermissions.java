@@ -20,9 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * The topic permissions of one virtual host ({@link VirtualHost#topicPermissions}), kept in the
- * broker's metadata. Of {@code amq.topic}, which MQTT and Kafka share, {@linkplain SharedTopicRules
- * rules} say the same to them. Any thread.
+ * The topic permissions of one virtual host ({@link VirtualHost#topicPermissions}), stored in the
+ * broker's metadata. Permissions for {@code amq.topic} are also stored as {@linkplain
+ * SharedTopicRules access rules}, because MQTT and Kafka share its topics. Thread-safe.
  */
 public final class TopicPermissions {
     private final TenantId tenant;
@@ -48,7 +48,7 @@ public final class TopicPermissions {
         this.access = access;
     }
 
-    /** All, in order of their users and exchanges. */
+    /** Returns all permissions, sorted by user and exchange. */
     public List<TopicPermission> all() {
         return all.values().stream()
                 .map(Compiled::permission)
@@ -58,7 +58,9 @@ public final class TopicPermissions {
                 .toList();
     }
 
-    /** Whether a user has a right to a routing key: to all, if nobody said otherwise. */
+    /**
+     * Returns true if the user may use the routing key. Without a permission, all keys are allowed.
+     */
     public boolean allow(String user, String exchange, Operation right, String routingKey) {
         if (all.isEmpty()) {
             return true;
@@ -69,9 +71,9 @@ public final class TopicPermissions {
     }
 
     /**
-     * Checks a permission that is to be put.
+     * Validates a permission before it is stored.
      *
-     * @throws IllegalArgumentException naming the fault
+     * @throws IllegalArgumentException if the permission is invalid
      */
     public static void check(TenantId tenant, TopicPermission permission) {
         permission.check(VirtualHosts.name(tenant));
@@ -79,9 +81,9 @@ public final class TopicPermissions {
     }
 
     /**
-     * Adds a permission, or puts it in the place of the user's for that exchange.
+     * Adds or replaces a user's permission for an exchange.
      *
-     * @return completes once it holds
+     * @return a stage that completes when the permission is in effect
      * @throws IllegalArgumentException as {@link #check}
      */
     public CompletionStage<Void> put(TopicPermission permission) {
@@ -92,7 +94,7 @@ public final class TopicPermissions {
                 .thenCompose(_ -> replace(new Key(user, permission.exchange()), permission));
     }
 
-    /** Takes a permission away, if it is there: the user has a right to all keys then. */
+    /** Removes a permission if it exists. The user may then use all routing keys. */
     public CompletionStage<Void> remove(String user, String exchange) {
         return share(user, exchange, null).thenCompose(_ -> replace(new Key(user, exchange), null));
     }
@@ -112,7 +114,7 @@ public final class TopicPermissions {
                 : SharedTopicRules.of(tenant, user, now.write, now.read);
     }
 
-    /** Tries again if somebody else was quicker. */
+    /** Replaces a stored permission, and retries after a concurrent change. */
     private CompletionStage<Void> replace(Key key, @Nullable TopicPermission permission) {
         Compiled before = all.get(key);
         return definitions
@@ -127,7 +129,7 @@ public final class TopicPermissions {
                                         : replace(key, permission));
     }
 
-    /** A change was committed. */
+    /** Applies a committed change. A null permission is a deletion. */
     void defined(String user, String exchange, @Nullable TopicPermission permission) {
         Key key = new Key(user, exchange);
         if (permission == null) {

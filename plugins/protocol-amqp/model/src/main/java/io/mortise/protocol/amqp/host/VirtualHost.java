@@ -47,17 +47,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * The exchanges, bindings and queues of one virtual host. Any thread; stages complete on the
- * executor that was given, or fail there with an {@link AmqpException} or a {@link
- * RefusedException}.
+ * The exchanges, bindings and queues of one virtual host. Thread-safe. Returned stages complete on
+ * the given executor, or fail there with an {@link AmqpException} or a {@link RefusedException}.
  */
 public final class VirtualHost {
-    /** To which every queue is bound by its name. */
+    /** The default exchange, to which every queue is bound by its name. */
     public static final Exchange DEFAULT_EXCHANGE =
             new Exchange(
                     Exchange.DEFAULT, ExchangeType.DIRECT, true, false, false, FieldTable.EMPTY);
 
-    /** Those that are there from the beginning, beside the default exchange. */
+    /** The predeclared exchanges, apart from the default exchange. */
     public static final List<Exchange> SYSTEM_EXCHANGES =
             List.of(
                     system("amq.direct", ExchangeType.DIRECT),
@@ -90,10 +89,10 @@ public final class VirtualHost {
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile CompletionStage<Void> applied = CompletableFuture.completedFuture(null);
 
-    /** Bindings that came before one of their ends. */
+    /** Bindings that were loaded before their source or destination. */
     private final Set<Binding> early = new HashSet<>();
 
-    /** Bindings that are being written: no message goes by them yet. */
+    /** Bindings that are being stored and are not yet used for routing. */
     private final Set<Binding> arising = ConcurrentHashMap.newKeySet();
 
     VirtualHost(
@@ -123,17 +122,17 @@ public final class VirtualHost {
         return new Exchange(exchange, type, true, false, false, FieldTable.EMPTY);
     }
 
-    /** As clients call it. */
+    /** Returns the name that clients use. */
     public String name() {
         return name;
     }
 
-    /** The exchanges and bindings now. */
+    /** Returns the routing table with the current exchanges and bindings. */
     public RoutingTable table() {
         return table;
     }
 
-    /** What exchanges remember for queues that are bound later. */
+    /** Returns the messages that recent-history exchanges keep. */
     public RecentMessages histories() {
         return histories;
     }
@@ -151,17 +150,17 @@ public final class VirtualHost {
         return streams;
     }
 
-    /** Its policies, and what they make of queues and exchanges. */
+    /** Returns the policies of this virtual host. */
     public Policies policies() {
         return policies;
     }
 
-    /** Which routing keys its users have a right to. */
+    /** Returns the permissions that restrict users' routing keys. */
     public TopicPermissions topicPermissions() {
         return topicPermissions;
     }
 
-    /** Every definition there is was told: queues are looked after from now on. */
+    /** Starts maintaining the queues. Called after all stored definitions are loaded. */
     void start() {
         if (started.compareAndSet(false, true)) {
             applyPolicies();
@@ -178,7 +177,7 @@ public final class VirtualHost {
     /**
      * Declares an exchange.
      *
-     * @return the one of that name, which may have been there and be different
+     * @return the exchange with that name, which may be an existing one with other properties
      */
     public CompletionStage<Exchange> declare(Exchange wanted, Executor executor) {
         return serializer.take(
@@ -210,7 +209,7 @@ public final class VirtualHost {
                         executor);
     }
 
-    /** Deletes an exchange, with its bindings; one that is not there is no error. */
+    /** Deletes an exchange and its bindings. A missing exchange is not an error. */
     public CompletionStage<Void> deleteExchange(String exchange, Executor executor) {
         return serializer.take(
                 "exchange/" + exchange,
@@ -220,7 +219,7 @@ public final class VirtualHost {
 
     // Queues
 
-    /** Whether a queue of that name would be on this node. */
+    /** Returns true if this node leads, or would lead, the queue with that name. */
     public boolean ledHere(String queue) {
         return queues.ledHere(tenant, DeclaredQueue.brokersName(queue));
     }
@@ -232,7 +231,7 @@ public final class VirtualHost {
         if (known != null && known.queue().equals(found)) {
             return known;
         } else if (known != null) {
-            declared.remove(queue, known); // deleted by others
+            declared.remove(queue, known); // deleted outside this plugin
             keeper.removed(known);
         }
         return found == null ? null : register(found);
@@ -254,7 +253,10 @@ public final class VirtualHost {
         return List.copyOf(declared.values());
     }
 
-    /** Gets to know the queues that the broker has kept, and sees that their bindings are whole. */
+    /**
+     * Registers the queues that the broker has recovered, and adds missing filters of their
+     * bindings.
+     */
     void adoptQueues(Executor executor) {
         for (Queue found : queues.all(tenant)) {
             DeclaredQueue queue = queue(DeclaredQueue.clientsName(found.spec().name()));
@@ -265,14 +267,14 @@ public final class VirtualHost {
     }
 
     /**
-     * What came of declaring a queue.
+     * The result of a queue declaration.
      *
-     * @param queue the one of that name
-     * @param created whether it was not there before; otherwise it may be different
+     * @param queue the queue with the declared name
+     * @param created whether the queue is new; an existing one may have other properties
      */
     public record Declaration(DeclaredQueue queue, boolean created) {}
 
-    /** A declaration with the type that queues have here which are declared without one. */
+    /** Returns the declaration with this virtual host's default queue type applied. */
     public DeclaredQueue.Wanted typed(DeclaredQueue.Wanted wanted) {
         return wanted.typed(metadata.get());
     }
@@ -323,7 +325,7 @@ public final class VirtualHost {
         DeclaredQueue queue = DeclaredQueue.of(wanted, made.queue(), settings, clock);
         DeclaredQueue before = declared.put(wanted.name(), queue);
         if (before != null) {
-            keeper.removed(before); // it did not know its owner
+            keeper.removed(before); // it was registered without its owner
         }
         CompletionStage<Void> alone = forgetBindings(wanted.name(), executor);
         table.addQueue(wanted.name());
@@ -332,7 +334,9 @@ public final class VirtualHost {
         return alone.thenApply(_ -> new Declaration(queue, true));
     }
 
-    /** Those of an earlier queue of that name, if the broker ended while it was deleted. */
+    /**
+     * Removes the bindings of an earlier queue of that name whose deletion a shutdown interrupted.
+     */
     private CompletionStage<Void> forgetBindings(String queue, Executor executor) {
         return table.bindingsTo(queue).isEmpty()
                 ? CompletableFuture.completedFuture(null)
@@ -340,8 +344,8 @@ public final class VirtualHost {
     }
 
     /**
-     * Forgets bindings to queues whose deletion was cut short by an earlier end of the broker. A
-     * queue could be declared, so all that were kept are known.
+     * Removes bindings to queues whose deletion a shutdown interrupted. Called after a successful
+     * declaration, which implies that all stored queues are recovered.
      */
     private void sweep(Executor executor) {
         for (String queue : table.queues()) {
@@ -352,9 +356,9 @@ public final class VirtualHost {
     }
 
     /**
-     * Deletes a queue, with its bindings.
+     * Deletes a queue and its bindings.
      *
-     * @return how many messages were ready in it
+     * @return the number of ready messages that it held
      */
     public CompletionStage<Long> delete(
             DeclaredQueue queue, boolean ifUnused, boolean ifEmpty, Executor executor) {
@@ -394,7 +398,7 @@ public final class VirtualHost {
                 : cleaned;
     }
 
-    /** Deletes the queues that only this connection may use. */
+    /** Deletes the exclusive queues of a connection. */
     public CompletionStage<Void> connectionEnded(Object owner, Executor executor) {
         List<CompletionStage<?>> ends = new ArrayList<>();
         for (DeclaredQueue queue : declared.values()) {
@@ -407,7 +411,7 @@ public final class VirtualHost {
 
     // Bindings
 
-    /** Adds a binding; one that is there changes nothing. */
+    /** Adds a binding. Adding an existing binding has no effect. */
     public CompletionStage<Void> bind(Binding binding, Executor executor) {
         table.check(binding, name);
         return serializer.take(
@@ -439,10 +443,10 @@ public final class VirtualHost {
     }
 
     /**
-     * Definition and filter are written side by side. If the broker ends between the two, the
-     * binding is whole again at the next start: see {@link #adoptQueues}.
+     * Stores a binding's definition concurrently with its filter. If the broker stops between the
+     * two writes, {@link #adoptQueues} repairs the binding at the next start.
      *
-     * @param filter completes once it is safe
+     * @param filter completes when the filter is durable
      */
     private CompletionStage<Void> add(
             Binding binding, CompletionStage<Void> filter, Executor executor) {
@@ -464,7 +468,9 @@ public final class VirtualHost {
                         });
     }
 
-    /** An end of a binding went while it was added, or something could not be written. */
+    /**
+     * Removes a binding's definition after a write failed or its source or destination was deleted.
+     */
     private CompletionStage<Void> takeBack(String key, Throwable failure, Executor executor) {
         return definitions
                 .replace(key, "", null)
@@ -477,7 +483,7 @@ public final class VirtualHost {
                         executor);
     }
 
-    /** Takes a binding away; one that is not there is no error. */
+    /** Removes a binding. A missing binding is not an error. */
     public CompletionStage<Void> unbind(Binding binding, Executor executor) {
         return serializer.take(
                 (binding.toQueue() ? "queue/" : "exchange/") + binding.destination(),
@@ -485,7 +491,7 @@ public final class VirtualHost {
                 () -> cleanUp(table.unbind(binding), executor));
     }
 
-    /** Whether both ends outlive a restart, and the binding with them. */
+    /** Returns true if the source and destination, and therefore the binding, are durable. */
     public boolean isDurable(Binding binding) {
         Exchange source = table.exchange(binding.source());
         if (source == null || !source.durable()) {
@@ -499,7 +505,7 @@ public final class VirtualHost {
         return destination != null && destination.durable();
     }
 
-    /** Lets go of what stands behind bindings and exchanges that the table has lost. */
+    /** Deletes the definitions, filters and histories of removed bindings and exchanges. */
     private CompletionStage<Void> cleanUp(Removed removed, Executor executor) {
         List<CompletionStage<?>> ends = new ArrayList<>();
         for (Exchange exchange : removed.exchanges()) {
@@ -522,12 +528,14 @@ public final class VirtualHost {
 
     // Routing
 
-    /** Whether a queue reads what lies at the address of an exchange: a stream has its own log. */
+    /**
+     * Returns true if a queue reads the addresses of exchanges. A stream reads only its own log.
+     */
     public boolean reads(String queue) {
         return !streams.contains(queue);
     }
 
-    /** Where a message for one queue lies that reaches no other. */
+    /** Returns the address that only this queue reads. */
     public Address addressOf(String queue) {
         return reads(queue) ? Addresses.ofQueue(queue) : Addresses.ofStream(queue);
     }
@@ -535,20 +543,20 @@ public final class VirtualHost {
     /**
      * Finds the queues of a message.
      *
-     * @param exchange there is one of that name, or it is the default exchange
+     * @param exchange the name of an existing exchange or of the default exchange
      */
     public Route route(
             String exchange, String routingKey, List<String> more, BasicProperties properties) {
         if (exchange.equals(Exchange.DEFAULT) && !declared.containsKey(routingKey)) {
-            queue(routingKey); // may be from before this start
+            queue(routingKey); // registers a queue from before this start
         }
         return table.route(exchange, routingKey, more, properties);
     }
 
     /**
-     * A full queue has refused a message, which is a dead letter of it then.
+     * Dead-letters a message that a full queue refused.
      *
-     * @param exchange that it was published to
+     * @param exchange the exchange that it was published to
      * @param body taken
      */
     public void refused(
@@ -561,9 +569,9 @@ public final class VirtualHost {
     }
 
     /**
-     * Completes when what has died in queues is where it was to go.
+     * Completes when the dead letters of the queues are forwarded.
      *
-     * @param names of queues, which may be gone
+     * @param names the names of the queues, which may have been deleted
      */
     public CompletionStage<Void> deadLettersDelivered(Collection<String> names, Executor executor) {
         return keeper.departed(
@@ -586,7 +594,7 @@ public final class VirtualHost {
                                 : null);
     }
 
-    // Definitions, as they are committed: one call at a time. At a start they come in no order.
+    // Committed definitions, applied one call at a time. At startup they arrive in any order.
 
     void defined(String exchange, @Nullable Exchange definition) {
         if (definition == null) {
@@ -620,7 +628,8 @@ public final class VirtualHost {
             return;
         }
         if (binding.toQueue()) {
-            table.addQueue(binding.destination()); // a durable one, whose bindings go before it
+            table.addQueue(
+                    binding.destination()); // a durable queue, whose bindings are deleted first
         }
         if (table.fault(binding, name) == null) {
             table.bind(binding, name);

@@ -27,12 +27,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/** All virtual hosts: each is a tenant of the broker, {@code /} the default one. Any thread. */
+/**
+ * The registry of virtual hosts. Each is a tenant of the broker, and {@code /} is the default
+ * tenant. Thread-safe.
+ */
 public final class VirtualHosts implements AutoCloseable {
-    /** In each virtual host's tenant, on the cluster: who may go there. */
+    /**
+     * The cluster resource, in each virtual host's tenant, that grants access to the virtual host.
+     */
     public static final String ENTRANCE = "vhost";
 
-    /** Before a word that RabbitMQ's tools have as a user's tag; on the cluster likewise. */
+    /** The prefix of the cluster resources that represent RabbitMQ's user tags. */
     public static final String TAG = "management.tag.";
 
     private final ProtocolContext context;
@@ -45,7 +50,7 @@ public final class VirtualHosts implements AutoCloseable {
     private volatile boolean started;
     private volatile boolean recovered;
 
-    /** Knows everything that was declared when it returns, and follows from then on. */
+    /** Loads all stored definitions before it returns, and then follows their changes. */
     public VirtualHosts(ProtocolContext context, Traffic traffic) {
         this.context = context;
         this.traffic = traffic;
@@ -93,17 +98,17 @@ public final class VirtualHosts implements AutoCloseable {
         return true;
     }
 
-    /** What is kept for all of them together. */
+    /** Returns the cluster-wide parameters. */
     public GlobalParameters parameters() {
         return parameters;
     }
 
-    /** What clients call a tenant. */
+    /** Returns the virtual host name of a tenant. */
     public static String name(TenantId tenant) {
         return HostNames.of(tenant);
     }
 
-    /** The tenant that clients call so; null if no virtual host can have that name. */
+    /** Returns the tenant of a virtual host name, or null if the name is invalid. */
     public static @Nullable TenantId tenant(String name) {
         try {
             return HostNames.tenant(name);
@@ -113,11 +118,11 @@ public final class VirtualHosts implements AutoCloseable {
     }
 
     /**
-     * Who a client is in a virtual host: itself in its own tenant, and a user of the default tenant
-     * wherever a rule lets it in.
+     * Returns the principal as which a client acts in a virtual host. A client may enter its own
+     * tenant, and a user of the default tenant may enter any virtual host that a rule allows.
      *
-     * @param host the client's
-     * @return null if it may not go there, or there is none of that name
+     * @param host the client's address
+     * @return null if access is denied or the virtual host does not exist
      */
     public @Nullable Principal enter(
             Security security, Principal client, String host, String name) {
@@ -133,29 +138,29 @@ public final class VirtualHosts implements AutoCloseable {
         return allowed ? there : null;
     }
 
-    /** Whether a tenant's was declared; that of the default one always is. */
+    /** Returns true if the tenant's virtual host was declared. The default one always exists. */
     public boolean exists(TenantId tenant) {
         return tenant.equals(TenantId.DEFAULT) || declared.all().containsKey(tenant);
     }
 
-    /** The tenants of all, in order of their names. */
+    /** Returns the tenants of all virtual hosts, sorted by virtual host name. */
     public List<TenantId> all() {
         Set<TenantId> all = new HashSet<>(declared.all().keySet());
         all.add(TenantId.DEFAULT);
         return all.stream().sorted(Comparator.comparing(VirtualHosts::name)).toList();
     }
 
-    /** What was said of one. */
+    /** Returns the metadata of a virtual host. */
     public HostMetadata metadata(TenantId tenant) {
         return declared.of(tenant);
     }
 
-    /** Declares one, or changes what is said of it. */
+    /** Declares a virtual host, or changes its metadata. */
     public CompletionStage<Boolean> declare(TenantId tenant, HostMetadata metadata) {
         return declared.replace(tenant, metadata);
     }
 
-    /** Forgets one that has nothing in it any more; blocks until that holds. */
+    /** Removes an empty virtual host, and blocks until the removal is committed. */
     public void forget(TenantId tenant) throws InterruptedException {
         declared.replace(tenant, null).toCompletableFuture().join();
         VirtualHost host = hosts.remove(tenant);
@@ -175,7 +180,7 @@ public final class VirtualHosts implements AutoCloseable {
         }
     }
 
-    /** Finds the tenants that have queues: these are looked after though no client comes. */
+    /** Starts the virtual hosts of tenants that have queues, even if no client connects. */
     private final class WithQueues implements Topics.TopicListener {
         @Override
         public void changed(Topic topic) {
@@ -186,7 +191,7 @@ public final class VirtualHosts implements AutoCloseable {
 
         @Override
         public void deleted(Topic topic) {
-            // its queues are still there
+            // the tenant's queues still exist
         }
     }
 

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Virtual hosts: what clients declared, shared by all connections. Exchanges and bindings that are
- * durable are definitions in the broker's metadata, queues are the broker's own.
+ * Virtual hosts and the objects declared in them, shared by all connections. Durable exchanges and
+ * bindings are definitions in the broker's metadata; queues are the broker's own queues.
  */
 @NullMarked
 package io.mortise.protocol.amqp.host;

@@ -19,18 +19,18 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Where the messages of an exchange lie. Each has an address of its own, and behind it the words of
- * the routing key as levels:
+ * Maps exchanges and routing keys to broker addresses. An address is the exchange's prefix followed
+ * by the words of the routing key as levels:
  *
  * <ul>
  *   <li>{@code amq.topic} shares its addresses with MQTT: {@code a.b.c} is {@code a/b/c}.
- *   <li>The default exchange has the topic {@code amq.default}, whose key is the queue's name.
- *   <li>A durable exchange has a topic of its own, {@code amq.exchange.<name>}.
- *   <li>A queue of type stream has one too, {@code amq.queue.<name>}, for all that it gets.
- *   <li>All others share {@code amq.transient}, where the first level is the exchange's name.
+ *   <li>The default exchange uses the topic {@code amq.default}, with the queue's name as key.
+ *   <li>A durable exchange has its own topic, {@code amq.exchange.<name>}.
+ *   <li>A stream queue has its own topic, {@code amq.queue.<name>}, for all its messages.
+ *   <li>All other exchanges share {@code amq.transient}, with the exchange's name as first level.
  * </ul>
  *
- * What an address may not hold is written as {@code %} and two digits for each of its bytes.
+ * Characters that are invalid in an address are escaped as {@code %} and two hex digits per byte.
  */
 public final class Addresses {
     /** The topic of the default exchange. */
@@ -46,12 +46,12 @@ public final class Addresses {
 
     private Addresses() {}
 
-    /** Where a message for one queue lies that reaches no other. */
+    /** Returns the address that only this queue reads. */
     public static Address ofQueue(String queue) {
         return Address.of(DEFAULT_TOPIC + "/" + escape(queue));
     }
 
-    /** The filter by which a queue gets {@link #ofQueue}. */
+    /** Returns the filter with which a queue reads {@link #ofQueue}. */
     public static AddressFilter filterOfQueue(String queue) {
         return new AddressFilter(DEFAULT_TOPIC + "/" + escape(queue));
     }
@@ -61,12 +61,14 @@ public final class Addresses {
         return topicName(STREAM_PREFIX, queue);
     }
 
-    /** Where the messages of a queue of type stream lie. */
+    /** Returns the address of a stream queue's messages. */
     public static Address ofStream(String queue) {
         return Address.of(topicOfStream(queue));
     }
 
-    /** Where a message to an exchange lies; null if no address says it. */
+    /**
+     * Returns the address of a message to an exchange, or null if it would be empty or too deep.
+     */
     public static @Nullable Address of(Exchange exchange, String routingKey) {
         if (exchange.name().equals(Exchange.DEFAULT)) {
             return ofQueue(routingKey);
@@ -81,7 +83,7 @@ public final class Addresses {
     }
 
     /**
-     * The filter that says the same as a binding.
+     * Returns the address filter that is equivalent to a binding.
      *
      * @param routingKey of a binding that {@linkplain
      *     io.mortise.protocol.amqp.routing.Binding#isFilter is a filter}
@@ -106,17 +108,18 @@ public final class Addresses {
         return new AddressFilter(String.join("/", levels));
     }
 
-    /** The topic that an exchange's messages lie in; null for amq.topic, which has many. */
+    /** Returns the topic of an exchange's messages, or null for amq.topic, which has many. */
     public static @Nullable String topic(Exchange exchange) {
         List<String> levels = levels(exchange);
         return levels.isEmpty() ? null : levels.get(0);
     }
 
     /**
-     * Exchange, routing key and binding key of a topic's messages; a key is empty where the topic
-     * does not say it. Nothing for the topic that transient exchanges share.
+     * Returns the exchange, routing key and binding key of a topic's messages. A key is empty if
+     * the topic does not determine it. The map is empty for the topic that transient exchanges
+     * share.
      *
-     * @param isExchange whether there is an exchange of a name
+     * @param isExchange tests whether an exchange with a name exists
      */
     public static Map<String, String> names(String topic, Predicate<String> isExchange) {
         if (topic.equals(TRANSIENT_TOPIC)) {
@@ -156,9 +159,9 @@ public final class Addresses {
     }
 
     /**
-     * Where a message came from.
+     * The exchange and routing key of a message.
      *
-     * @param exchange that it was published to
+     * @param exchange the exchange that it was published to
      */
     record Origin(String exchange, String routingKey) {}
 
@@ -182,7 +185,10 @@ public final class Addresses {
         return exchange.startsWith("amq.") ? exchange : topicName(EXCHANGE_PREFIX, exchange);
     }
 
-    /** A name that Kafka takes: other characters become {@code _} and two digits for each byte. */
+    /**
+     * Returns a valid Kafka topic name. Other characters become {@code _} and two hex digits per
+     * byte.
+     */
     private static String topicName(String prefix, String text) {
         StringBuilder name = new StringBuilder(prefix);
         text.codePoints()
@@ -203,15 +209,18 @@ public final class Addresses {
         return name.toString();
     }
 
-    /** A level of an address of our own, which says exactly this word. */
+    /** Escapes a word reversibly as a level of an AMQP-only address. */
     private static String escape(String word) {
         return escape(word, false);
     }
 
-    /** A level that MQTT shares: {@code %2E} is a dot in it, {@code %25} a percent sign. */
+    /**
+     * Converts a word to a level shared with MQTT: {@code %2E} becomes a dot, {@code %25} a percent
+     * sign.
+     */
     private static String sharedLevel(String word, boolean first) {
         String level = escape(word.replace("%2E", ".").replace("%25", "%"), true);
-        // Nothing is stored below $.
+        // Messages to addresses that begin with $ are not stored.
         return first && level.startsWith("$") ? "%24" + level.substring(1) : level;
     }
 
@@ -259,7 +268,9 @@ public final class Addresses {
         }
     }
 
-    /** Text that every protocol can say in an address; what lies beyond 16 bits is escaped. */
+    /**
+     * Returns true if every protocol allows the character in an address. Surrogates are escaped.
+     */
     private static boolean isPlain(char c, boolean percentIsPlain) {
         if (c < 0x7F) {
             boolean special = c == '/' || c == '+' || c == '#' || c == '%' && !percentIsPlain;

@@ -16,18 +16,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A message that died in a queue, as it is published again.
+ * A dead-lettered message in the form in which it is republished.
  *
- * @param properties tell of its deaths, and of no expiration
+ * @param properties the properties, with the death history added and the expiration removed
  */
 public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
 
     /**
-     * What becomes of a message.
+     * Creates the dead letter for a message.
      *
-     * @param exchange that it had been published to
-     * @param keys by which it came
-     * @param routingKey for it from now on; null: those it has
+     * @param exchange the exchange that it was published to
+     * @param keys its routing keys
+     * @param routingKey the new routing key, or null to keep its keys
      */
     public static DeadLetter of(
             BasicProperties properties,
@@ -48,7 +48,7 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
                 Deaths.add(
                         properties.headers(), keys.died(), death, Instant.ofEpochMilli(nowMillis));
         if (routingKey != null) {
-            headers = headers.without(RoutingKeys.CC); // it goes by that key alone
+            headers = headers.without(RoutingKeys.CC); // route by the new key only
         }
         BasicProperties told =
                 properties.change().headers(headers).text(Property.EXPIRATION, null).build();
@@ -56,7 +56,7 @@ public record DeadLetter(BasicProperties properties, RoutingKeys keys) {
         return new DeadLetter(told, new RoutingKeys(next, keys.hidden(), true));
     }
 
-    /** The same of a message that a queue has delivered as dead. */
+    /** Creates the dead letter for a stored message that a queue has delivered as dead. */
     public static DeadLetter of(
             OutboundMapping message,
             StoredMessage stored,

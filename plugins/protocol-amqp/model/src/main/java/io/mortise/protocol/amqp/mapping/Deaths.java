@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a message's headers tell of how it died: RabbitMQ's {@code x-death}, with one table for each
- * queue and reason, the latest first, and the first and last of them once more by themselves.
+ * Reads and writes the death history in a message's headers: RabbitMQ's {@code x-death}, with one
+ * table for each queue and reason, latest first, and the separate headers for the first and last
+ * death.
  */
 public final class Deaths {
     static final String REJECTED = "rejected";
@@ -29,11 +30,11 @@ public final class Deaths {
     private Deaths() {}
 
     /**
-     * One death.
+     * One entry of the death history.
      *
-     * @param exchange that the message had been published to
-     * @param routingKeys those that consumers may see
-     * @param expiration the message's own, or null
+     * @param exchange the exchange that the message was published to
+     * @param routingKeys the routing keys that consumers may see
+     * @param expiration the message's expiration property, or null
      */
     record Death(
             String queue,
@@ -61,9 +62,10 @@ public final class Deaths {
     }
 
     /**
-     * The headers with one more death.
+     * Returns the headers with a death added.
      *
-     * @param died whether it had died before: what a publisher claims of deaths is no matter
+     * @param died whether the message was dead-lettered before; if not, death headers from the
+     *     publisher are ignored
      */
     static FieldTable add(FieldTable headers, boolean died, Death death, Instant now) {
         List<FieldTable> all = died ? all(headers) : new ArrayList<>();
@@ -89,10 +91,10 @@ public final class Deaths {
     }
 
     /**
-     * Whether a message comes to a queue where it had died, and nobody rejected it since: so it
-     * would go round for ever.
+     * Returns true if the message has died in this queue and was not rejected since, so that
+     * routing it there again would loop forever.
      *
-     * @param headers of {@link #add}
+     * @param headers as returned by {@link #add}
      */
     public static boolean isCycle(FieldTable headers, String queue) {
         for (FieldTable death : all(headers)) {
@@ -125,7 +127,7 @@ public final class Deaths {
                 RoutingKeys.texts(death, "routing-keys"));
     }
 
-    /** A death, with the exchange and the routing keys by which the message had come there. */
+    /** A death, with the exchange and routing keys by which the message reached the queue. */
     record Latest(ProtocolQueues.Death death, String exchange, List<String> routingKeys) {}
 
     private static List<FieldTable> all(FieldTable headers) {

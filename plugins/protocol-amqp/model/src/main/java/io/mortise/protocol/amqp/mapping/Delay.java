@@ -12,16 +12,16 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The header by which a message says how long a delaying exchange holds it back. */
+/** The {@code x-delay} header, which sets how long a delayed exchange holds a message back. */
 public final class Delay {
     private static final String HEADER = "x-delay";
 
-    /** RabbitMQ's bound, some 49 days: what is beyond is not delayed. */
+    /** RabbitMQ's maximum, about 49 days. A message with a larger value is not delayed. */
     private static final long MAX_MILLIS = 0xFFFFFFFFL;
 
     private Delay() {}
 
-    /** Milliseconds; 0 if it does not wait. */
+    /** Returns the delay in milliseconds, or 0 if the message is not delayed. */
     public static long millis(BasicProperties properties) {
         FieldValue value = properties.headers().get(HEADER);
         long millis =
@@ -42,15 +42,15 @@ public final class Delay {
     }
 
     /**
-     * What consumers see of a delay that is over: the same number, negative, so that no further
-     * exchange delays the message again.
+     * Returns the properties that consumers see after the delay. The header is negated, so that no
+     * further exchange delays the message again.
      */
     public static BasicProperties over(BasicProperties properties, long millis) {
         FieldTable headers = properties.headers().with(HEADER, -millis);
         return properties.change().headers(headers).build();
     }
 
-    /** The headers on the log, and when the message is due. */
+    /** Returns the log headers with the message's due time added. */
     public static List<Header> due(List<Header> headers, long wallMillis) {
         List<Header> all = new ArrayList<>(headers);
         byte[] due = ByteBuffer.allocate(Long.BYTES).putLong(wallMillis).array();

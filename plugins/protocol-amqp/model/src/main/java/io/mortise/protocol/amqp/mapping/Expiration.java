@@ -7,17 +7,17 @@ import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 
-/** The property {@code expiration}: milliseconds, as text. */
+/** Parses the {@code expiration} property, a number of milliseconds as text. */
 public final class Expiration {
-    /** RabbitMQ's bound: ten years. */
+    /** RabbitMQ's maximum: ten years. */
     private static final long MAX_MILLIS = 315_360_000_000L;
 
     private Expiration() {}
 
     /**
-     * The lifetime in milliseconds; -1 for ever.
+     * Returns the lifetime in milliseconds, or -1 if the message does not expire.
      *
-     * @throws AmqpException PRECONDITION_FAILED: it is no number, or out of range
+     * @throws AmqpException PRECONDITION_FAILED if the value is not a number or is out of range
      */
     public static long millis(BasicProperties properties) {
         String text = properties.text(Property.EXPIRATION);

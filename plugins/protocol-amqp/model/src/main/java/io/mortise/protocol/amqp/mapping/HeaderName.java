@@ -5,20 +5,21 @@ package io.mortise.protocol.amqp.mapping;
 import io.mortise.spi.record.HeaderNames;
 
 /**
- * Names of headers in AMQP's table and on the log. What would be taken for a property, or for the
- * broker's own, has {@code user.} before it there, as in every protocol's mapping.
+ * Converts header names between the AMQP header table and the log. As in every protocol's mapping,
+ * a name that collides with a property or a reserved header gets the prefix {@code user.} in the
+ * log.
  */
 final class HeaderName {
     private static final String ESCAPE = "user.";
 
     private HeaderName() {}
 
-    /** On the log. */
+    /** Converts an AMQP header name to its name in the log. */
     static String toLog(String header) {
         return isTaken(header) ? ESCAPE + header : header;
     }
 
-    /** In AMQP's table. */
+    /** Converts a header name in the log to its AMQP name. */
     static String fromLog(String name) {
         return isEscaped(name) ? name.substring(ESCAPE.length()) : name;
     }

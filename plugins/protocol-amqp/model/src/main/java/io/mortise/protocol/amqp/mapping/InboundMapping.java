@@ -27,29 +27,29 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a client publishes, as messages of the broker. The properties are kept as they came, for
- * readers of this protocol; what others can read is written for them too.
+ * Converts published AMQP messages to broker messages. The properties are stored as received for
+ * AMQP consumers, and those that other protocols understand are also written as headers.
  */
 public final class InboundMapping {
-    /** Text by W3C's rules, which some clients send as byte arrays. */
+    /** The W3C trace context headers. They are text, but some clients send them as byte arrays. */
     private static final Set<String> TRACE_CONTEXT = Set.of("traceparent", "tracestate", "baggage");
 
     private InboundMapping() {}
 
     /**
-     * The message at one address.
+     * Creates the broker message for one address.
      *
      * @param body taken
-     * @param headers of {@link #headers}
+     * @param headers as returned by {@link #headers}
      */
     public static Message message(Address address, List<Header> headers, ByteBuf body) {
         return new Message(address, body, headers, (byte) 1, false, -1);
     }
 
     /**
-     * The headers that a message has on the log, whatever its address.
+     * Returns the log headers of a message, which are the same for all its addresses.
      *
-     * @param origin of {@link #origin}
+     * @param origin as returned by {@link #origin}
      */
     public static List<Header> headers(byte[] origin, BasicProperties properties) {
         Header own = new Header(HeaderNames.AMQP, properties.behind(origin));
@@ -84,7 +84,7 @@ public final class InboundMapping {
         return headers;
     }
 
-    /** Exchange and routing key as {@link HeaderNames#AMQP} begins with them. */
+    /** Encodes the exchange and routing key as the prefix of {@link HeaderNames#AMQP}. */
     public static byte[] origin(String exchange, String routingKey) {
         ByteBuf out = Unpooled.buffer(64);
         ShortStrings.write(exchange, out);
@@ -98,7 +98,7 @@ public final class InboundMapping {
         }
     }
 
-    /** What a protocol that knows text only can show; null for what has no text. */
+    /** Returns a header value as text for other protocols, or null if it has no text form. */
     private static @Nullable String text(String name, FieldValue value) {
         return switch (value.value()) {
             case String text -> text;

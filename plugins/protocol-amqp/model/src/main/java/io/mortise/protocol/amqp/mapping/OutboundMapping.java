@@ -20,15 +20,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A message of the broker as AMQP shows it. Loaded for one delivery after the other; on one event
- * loop.
+ * Presents a stored message as an AMQP message. One instance is reused for consecutive deliveries
+ * and is confined to one event loop.
  */
 public final class OutboundMapping {
     private static final int PERSISTENT = 2;
 
     private final ShortStrings strings = new ShortStrings();
 
-    /** Both texts below as the log has them: those of the next message are mostly the same. */
+    /**
+     * The encoded exchange and routing key, cached because the next message usually has the same.
+     */
     private final ByteBuf origin = Unpooled.buffer();
 
     private String exchange = "";
@@ -36,7 +38,7 @@ public final class OutboundMapping {
     private ByteBuf properties = Unpooled.EMPTY_BUFFER;
 
     /**
-     * Reads a message; the answers below hold until the next.
+     * Loads a message. The accessors return its values until the next call.
      *
      * @param message borrowed, for as long as {@link #properties} is used
      */
@@ -69,19 +71,19 @@ public final class OutboundMapping {
         return routingKey;
     }
 
-    /** Flags and values of its properties; borrowed. */
+    /** Returns the encoded property flags and values. The buffer is borrowed. */
     public ByteBuf properties() {
         return properties;
     }
 
-    /** Adds a header, as RabbitMQ does to tell how often a message came back. */
+    /** Adds a numeric header, such as RabbitMQ's delivery count. */
     public void addHeader(String name, long value) {
         BasicProperties read = BasicProperties.read(properties.duplicate());
         FieldTable headers = read.headers().with(name, value);
         properties = read.change().headers(headers).build().asBuffer();
     }
 
-    /** What another protocol published: the properties that its message has here too. */
+    /** Loads a message from another protocol, and derives the AMQP properties from it. */
     private void loadForeign(StoredMessage message) {
         Origin told = Addresses.origin(message.address().toString());
         exchange = told.exchange();
@@ -114,7 +116,7 @@ public final class OutboundMapping {
         if (property != null && header.value().length <= 255 && text.indexOf('\uFFFD') < 0) {
             builder.text(property, text);
         } else if (header.name().getBytes(UTF_8).length <= 255) {
-            // Text stays text; what is none is binary in the table too.
+            // Valid UTF-8 becomes a string field, anything else a binary field.
             boolean binary = text.indexOf('\uFFFD') >= 0;
             headers.put(HeaderName.fromLog(header.name()), binary ? header.value() : text);
         }

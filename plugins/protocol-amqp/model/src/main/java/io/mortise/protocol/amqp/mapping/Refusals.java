@@ -9,16 +9,18 @@ import io.mortise.spi.RefusedException;
 
 import java.util.concurrent.CompletionException;
 
-/** What a client is told when the broker refuses. */
+/** Converts the broker's refusals to AMQP errors. */
 public final class Refusals {
     private Refusals() {}
 
-    /** As an error of the channel or the connection. */
+    /** Converts a refusal to a channel or connection error. */
     public static AmqpException error(Refusal refusal) {
         return new AmqpException(code(refusal), refusal.message());
     }
 
-    /** The error behind a stage that failed; what is no refusal is thrown again. */
+    /**
+     * Converts the failure of a stage to an AMQP error. Unexpected failures are rethrown, wrapped.
+     */
     public static AmqpException error(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null

@@ -15,15 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A dead letter on its way back: with the exchange and routing keys by which it had come to the
- * queue where it died last, and with its deaths, which go on being counted.
+ * A dead letter that is replayed to the queue in which it last died. It has the exchange and
+ * routing keys with which it reached that queue, and keeps its death history.
  *
- * @param death the last one
+ * @param death the most recent death
  */
 public record ReplayedLetter(
         Death death, String exchange, RoutingKeys keys, BasicProperties properties) {
     /**
-     * Null if the message is no dead letter; anybody can publish a header {@code x-death}.
+     * Reads a stored dead letter, or returns null if the broker did not dead-letter the message.
+     * The header {@code x-death} is not sufficient, because any client can set it.
      *
      * @param stored borrowed
      */
@@ -49,7 +50,7 @@ public record ReplayedLetter(
                 properties);
     }
 
-    /** The headers that it has on the log. */
+    /** Returns the log headers of the replayed message. */
     public List<Header> headers() {
         byte[] origin = InboundMapping.origin(exchange, keys.all().getFirst());
         return keys.addTo(InboundMapping.headers(origin, properties));

@@ -22,12 +22,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All routing keys of a message: that of its method, those that the sender added in its headers
- * (RabbitMQ's sender-selected distribution), or those that it died with.
+ * All routing keys of a message: the key of basic.publish and the keys in its headers (RabbitMQ's
+ * sender-selected distribution), or the keys with which it was dead-lettered.
  *
- * @param all the first is the method's
- * @param hidden those of them that consumers are not to see
- * @param died whether it is a dead letter: what its headers tell of deaths is ours
+ * @param all all keys, starting with the key of basic.publish
+ * @param hidden the keys that consumers must not see
+ * @param died whether the message is a dead letter, so that its death headers were written by the
+ *     broker
  */
 public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
     static final String CC = "CC";
@@ -36,9 +37,9 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
     private static final String HIDDEN = "hidden";
 
     /**
-     * Of a message that is published.
+     * Returns the routing keys of a published message.
      *
-     * @throws AmqpException a header with further keys is no list
+     * @throws AmqpException if the CC or BCC header is not a list
      */
     public static RoutingKeys of(String key, FieldTable headers) {
         if (headers.isEmpty()) {
@@ -53,7 +54,7 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
     }
 
     /**
-     * Of a message that was on the log.
+     * Returns the routing keys of a stored message.
      *
      * @param own value of {@link HeaderNames#AMQP_KEYS}, or null; borrowed
      */
@@ -73,19 +74,21 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
         return new RoutingKeys(all, hidden, false);
     }
 
-    /** Those besides the first. */
+    /** Returns all keys except the first. */
     public List<String> more() {
         return all.subList(1, all.size());
     }
 
-    /** Those that consumers may see. */
+    /** Returns the keys that consumers may see. */
     List<String> visible() {
         List<String> visible = new ArrayList<>(all);
         hidden.forEach(visible::remove);
         return visible;
     }
 
-    /** The headers of the log, with these keys if they would be lost otherwise. */
+    /**
+     * Returns the log headers, with these keys added if they cannot be derived from the message.
+     */
     public List<Header> addTo(List<Header> headers) {
         if (hidden.isEmpty() && !died) {
             return headers;
@@ -104,7 +107,7 @@ public record RoutingKeys(List<String> all, List<String> hidden, boolean died) {
         return more;
     }
 
-    /** The properties without the header that consumers are not to see. */
+    /** Returns the properties without the BCC header, which consumers must not see. */
     public static BasicProperties hide(BasicProperties properties) {
         if (!properties.has(Property.HEADERS) || properties.headers().get(BCC) == null) {
             return properties;

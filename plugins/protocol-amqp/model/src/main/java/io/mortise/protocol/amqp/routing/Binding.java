@@ -7,7 +7,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import java.util.List;
 
 /**
- * Messages of {@code source} that match go to {@code destination}.
+ * A binding, which routes matching messages from {@code source} to {@code destination}.
  *
  * @param toQueue whether the destination is a queue, not an exchange
  */
@@ -17,14 +17,16 @@ public record Binding(
         String destination,
         String routingKey,
         FieldTable arguments) {
-    /** More than an address may have levels, less the exchange's own. */
+    /**
+     * The maximum number of words in a filter, which leaves room for the exchange's address levels.
+     */
     private static final int MAX_WORDS = 190;
 
     /**
-     * Whether a filter of addresses says the same, whose wildcards stand for one word or for all
-     * that follow: then one append reaches this queue together with all others of that kind.
+     * Returns true if the binding can be expressed as an address filter, whose wildcards match one
+     * word or all remaining words. One append then reaches all queues with such bindings.
      *
-     * @param type by which the source {@linkplain Exchange#matching decides}
+     * @param type the {@linkplain Exchange#matching matching type} of the source
      */
     public boolean isFilter(ExchangeType type) {
         return toQueue
@@ -41,7 +43,8 @@ public record Binding(
                 || words.subList(0, Math.max(0, words.size() - 1)).contains("#")) {
             return false;
         }
-        // Of amq.topic the first word names a topic: a wildcard there would find those of others.
+        // For amq.topic the first word names a topic, so a wildcard would match other exchanges'
+        // topics.
         return !source.equals(Exchange.AMQ_TOPIC)
                 || !words.isEmpty() && !words.get(0).equals("*") && !words.get(0).equals("#");
     }

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/** The bindings from one exchange, ordered as its type looks them up. */
+/** The bindings from one exchange, indexed for the lookup that its type needs. */
 interface Bindings {
     void add(Binding binding);
 
     void remove(Binding binding);
 
-    /** Shows the bindings that a message matches; one may be shown twice. */
+    /** Passes each binding that matches the message to the consumer, possibly more than once. */
     void match(String routingKey, BasicProperties properties, Consumer<Binding> matched);
 
-    /** What keeps an exchange of that type from having such a binding, in RabbitMQ's words. */
+    /** Returns RabbitMQ's error text if the binding is invalid for the exchange type, or null. */
     static @Nullable String fault(ExchangeType type, Binding binding) {
         return switch (type) {
             case HEADERS -> HeadersBindings.fault(binding.arguments());
@@ -44,7 +44,8 @@ interface Bindings {
             case MODULUS_HASH -> new PickingBindings(Hashes.modulus());
             case RANDOM, LOCAL_RANDOM -> new PickingBindings(Hashes.random());
             case RECENT_HISTORY, DELAYED_MESSAGE ->
-                    throw new IllegalStateException(exchange + " decides as another type");
+                    throw new IllegalStateException(
+                            exchange + " must use the routing rules of another exchange type");
         };
     }
 }

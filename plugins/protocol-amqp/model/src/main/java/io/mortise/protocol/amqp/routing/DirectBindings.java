@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The routing key is the binding's. */
+/** The bindings of a direct exchange, which match if the routing key equals the binding key. */
 final class DirectBindings implements Bindings {
     private final Map<String, Set<Binding>> byKey = new HashMap<>();
 

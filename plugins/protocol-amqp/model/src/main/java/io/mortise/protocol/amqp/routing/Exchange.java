@@ -9,10 +9,10 @@ import io.mortise.protocol.amqp.codec.FieldValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exchange as it was declared.
+ * A declared exchange.
  *
- * @param autoDelete goes when the last binding from it goes
- * @param internal takes messages from other exchanges only
+ * @param autoDelete whether the exchange is deleted when its last outgoing binding is removed
+ * @param internal whether the exchange accepts messages only from other exchanges
  */
 public record Exchange(
         String name,
@@ -21,20 +21,22 @@ public record Exchange(
         boolean autoDelete,
         boolean internal,
         FieldTable arguments) {
-    /** The one that nobody declares, and to which every queue is bound by its name. */
+    /** The name of the default exchange, to which every queue is implicitly bound by its name. */
     public static final String DEFAULT = "";
 
-    /** The one that shares its addresses with MQTT. */
+    /** The name of the exchange that shares its addresses with MQTT. */
     public static final String AMQ_TOPIC = "amq.topic";
 
     /**
-     * @throws AmqpException PRECONDITION_FAILED: the type cannot do with these arguments
+     * Validates the arguments.
+     *
+     * @throws AmqpException PRECONDITION_FAILED if they are invalid for the type
      */
     public Exchange {
         ExchangeArguments.check(type, arguments);
     }
 
-    /** The type by whose rules it finds bindings. */
+    /** Returns the exchange type whose rules are used to match bindings. */
     public ExchangeType matching() {
         return switch (type) {
             case DELAYED_MESSAGE -> ExchangeArguments.delayedType(arguments);
@@ -43,7 +45,7 @@ public record Exchange(
         };
     }
 
-    /** Whether it looks at nothing but the routing key, of messages that have no headers. */
+    /** Returns true if the routing key alone determines the route of a message without headers. */
     boolean isDecidedByKey() {
         return switch (matching()) {
             case HEADERS, RANDOM, LOCAL_RANDOM -> false;
@@ -52,12 +54,12 @@ public record Exchange(
         };
     }
 
-    /** How many messages it keeps for those who are bound later. */
+    /** Returns the number of messages that the exchange keeps for later bindings. */
     public long historyLength() {
         return type == ExchangeType.RECENT_HISTORY ? ExchangeArguments.historyLength(arguments) : 0;
     }
 
-    /** Where a message goes that this one has no destination for, or null. */
+    /** Returns the declared alternate exchange for unroutable messages, or null. */
     public @Nullable String alternate() {
         FieldValue value = arguments.get("alternate-exchange");
         return value != null && value.value() instanceof String name ? name : null;

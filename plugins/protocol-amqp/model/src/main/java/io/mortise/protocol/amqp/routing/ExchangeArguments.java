@@ -10,7 +10,10 @@ import io.mortise.protocol.amqp.codec.ReplyCode;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the types of RabbitMQ's plugins are told when they are declared, and its errors. */
+/**
+ * Parses and validates the arguments of the exchange types from RabbitMQ's plugins, with RabbitMQ's
+ * error texts.
+ */
 final class ExchangeArguments {
     static final String HASH_HEADER = "hash-header";
 
@@ -22,7 +25,7 @@ final class ExchangeArguments {
     private ExchangeArguments() {}
 
     /**
-     * Refuses what the type cannot do with.
+     * Validates the arguments for an exchange type.
      *
      * @throws AmqpException PRECONDITION_FAILED
      */
@@ -68,7 +71,7 @@ final class ExchangeArguments {
         }
     }
 
-    /** How many messages are kept for those who are bound later. */
+    /** Returns the number of messages that are kept for later bindings. */
     static long historyLength(FieldTable arguments) {
         FieldValue length = arguments.get(HISTORY_LENGTH);
         if (length == null) {
@@ -78,9 +81,10 @@ final class ExchangeArguments {
     }
 
     /**
-     * How a delaying exchange decides.
+     * Returns the type by which a delayed exchange routes.
      *
-     * @throws AmqpException PRECONDITION_FAILED: it says none, or one that keeps messages itself
+     * @throws AmqpException PRECONDITION_FAILED if the type is missing or unknown, or is delayed or
+     *     recent-history
      */
     static ExchangeType delayedType(FieldTable arguments) {
         String name = text(arguments, DELAYED_TYPE);

@@ -4,23 +4,23 @@ package io.mortise.protocol.amqp.routing;
 
 import org.jspecify.annotations.Nullable;
 
-/** How an exchange decides: AMQP 0-9-1, 3.1.3, and what RabbitMQ's plugins add. */
+/** The exchange types of AMQP 0-9-1, 3.1.3, and those that RabbitMQ's plugins add. */
 public enum ExchangeType {
     DIRECT("direct"),
     FANOUT("fanout"),
     TOPIC("topic"),
     HEADERS("headers"),
-    /** One of all that are bound, always the same for what a message is hashed by. */
+    /** Routes to one destination, which is stable for a given hashed value. */
     CONSISTENT_HASH("x-consistent-hash"),
-    /** One of all, by the hash of the routing key and their number. */
+    /** Routes to one destination, by the routing key's hash modulo the number of bindings. */
     MODULUS_HASH("x-modulus-hash"),
-    /** Any one of all. */
+    /** Routes to one random destination. */
     RANDOM("x-random"),
-    /** Any one of this node's queues; here all are. */
+    /** Routes to one random queue on this node. All queues are on this node. */
     LOCAL_RANDOM("x-local-random"),
-    /** All, and whoever is bound later gets the last messages too. */
+    /** Routes to all destinations, and replays the latest messages to new bindings. */
     RECENT_HISTORY("x-recent-history"),
-    /** As another type decides, but queues hold a message back for as long as it says. */
+    /** Routes like another type, but queues hold each message back for its delay. */
     DELAYED_MESSAGE("x-delayed-message");
 
     private final String wireName;
@@ -29,7 +29,7 @@ public enum ExchangeType {
         this.wireName = wireName;
     }
 
-    /** As declarations name it. */
+    /** Returns the name used in exchange.declare. */
     public String wireName() {
         return wireName;
     }
@@ -44,7 +44,7 @@ public enum ExchangeType {
         return null;
     }
 
-    /** Whether a message has one destination at most, however many keys it has. */
+    /** Returns true if a message has at most one destination, however many routing keys it has. */
     boolean picksOne() {
         return switch (this) {
             case CONSISTENT_HASH, MODULUS_HASH, RANDOM, LOCAL_RANDOM -> true;

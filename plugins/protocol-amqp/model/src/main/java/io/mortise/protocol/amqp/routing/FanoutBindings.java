@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Every message goes to all. */
+/** The bindings of a fanout exchange, all of which match every message. */
 final class FanoutBindings implements Bindings {
     private final Set<Binding> all = new LinkedHashSet<>();
 

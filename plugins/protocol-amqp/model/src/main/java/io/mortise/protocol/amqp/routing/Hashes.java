@@ -13,15 +13,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Choices by hash and by chance. */
+/** Strategies that select one binding by hash or at random. */
 final class Hashes {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
     private Hashes() {}
 
     /**
-     * Rendezvous hashing: every destination draws a number for the message, and the highest by
-     * weight has it. When one is bound, messages move to it only; when one goes, only its own move.
+     * Returns a rendezvous hashing strategy: the destination with the highest weighted score for
+     * the message wins. Adding a destination moves messages only to it, and removing one moves only
+     * its own messages.
      */
     static Choice consistent(FieldTable arguments) {
         String header = ExchangeArguments.text(arguments, ExchangeArguments.HASH_HEADER);
@@ -32,7 +33,10 @@ final class Hashes {
         };
     }
 
-    /** What is absent counts as one value more, as with RabbitMQ. */
+    /**
+     * Returns the value to hash, or null if it is absent. As in RabbitMQ, all absent values hash
+     * alike.
+     */
     private static @Nullable String hashed(
             @Nullable String header,
             @Nullable Property property,
@@ -70,7 +74,7 @@ final class Hashes {
         return Integer.parseInt(bindingKey);
     }
 
-    /** What is wrong with a binding's weight, as RabbitMQ words it, or null. */
+    /** Returns RabbitMQ's error text if the binding key is not a valid weight, or null. */
     static @Nullable String weightFault(String bindingKey) {
         try {
             return weight(bindingKey) < 1 ? "The binding key must be greater than 0" : null;
@@ -84,7 +88,7 @@ final class Hashes {
     }
 
     static Choice random() {
-        AtomicLong state = new AtomicLong(); // SplitMix64: its next numbers, whoever asks
+        AtomicLong state = new AtomicLong(); // SplitMix64 state, shared by all callers
         return (all, _, _) -> at(all, mix(state.addAndGet(GOLDEN)));
     }
 
@@ -101,7 +105,7 @@ final class Hashes {
         return hash;
     }
 
-    /** The finisher of SplitMix64: every bit depends on all others. */
+    /** The SplitMix64 finalizer, in which every output bit depends on all input bits. */
     private static long mix(long bits) {
         long mixed = (bits ^ bits >>> 30) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ mixed >>> 27) * 0x94D049BB133111EBL;

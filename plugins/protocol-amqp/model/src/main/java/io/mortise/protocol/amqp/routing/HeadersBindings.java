@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The binding's arguments are compared with the message's headers, all or any of them. */
+/**
+ * The bindings of a headers exchange, which match if all or any of their arguments equal the
+ * message's headers.
+ */
 final class HeadersBindings implements Bindings {
     private static final String MATCH = "x-match";
 
@@ -41,7 +44,7 @@ final class HeadersBindings implements Bindings {
         }
     }
 
-    /** What is wrong with a binding's {@code x-match}, as RabbitMQ words it, or null. */
+    /** Returns RabbitMQ's error text if the binding's {@code x-match} is invalid, or null. */
     static @Nullable String fault(FieldTable arguments) {
         FieldValue match = arguments.get(MATCH);
         if (match == null) {
@@ -84,14 +87,14 @@ final class HeadersBindings implements Bindings {
         if (found == null) {
             return false;
         }
-        // Without a value the presence is enough.
+        // A void argument only requires that the header is present.
         return wanted.type() == 'V' || same(wanted.value(), found.value());
     }
 
-    /** Numbers are equal whatever their type, as are text and binary of the same bytes. */
+    /** Compares numbers regardless of their type, and text and binary values by their content. */
     private static boolean same(@Nullable Object wanted, @Nullable Object found) {
         if (wanted instanceof Number a && found instanceof Number b) {
-            boolean whole = a instanceof Long && b instanceof Long; // a double has fewer digits
+            boolean whole = a instanceof Long && b instanceof Long; // a double would lose precision
             return whole ? a.equals(b) : a.doubleValue() == b.doubleValue();
         }
         return Objects.equals(text(wanted), text(found));

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** An exchange among others: the bindings from it and to it. */
+/** An exchange in the routing graph, with its incoming and outgoing bindings. */
 final class Node {
     final Exchange exchange;
     final Bindings matching;
 
-    /** Where messages go that it has no destination for, or null. */
+    /** The alternate exchange for unroutable messages, or null. */
     @Nullable String alternate;
 
     final Set<Binding> from = new LinkedHashSet<>();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One of all that are bound gets the message. They are ordered by their destinations, so a choice
- * does not depend on when each was bound.
+ * The bindings of an exchange that routes each message to exactly one destination. They are sorted
+ * by destination, so the choice does not depend on the order of binding.
  */
 final class PickingBindings implements Bindings {
     private static final Comparator<Binding> ORDER =
@@ -22,10 +22,12 @@ final class PickingBindings implements Bindings {
     private final List<Binding> all = new ArrayList<>();
     private final Choice choice;
 
-    /** Chooses. Any thread. */
+    /** A strategy that selects one binding. Thread-safe. */
     interface Choice {
         /**
-         * @param all one or more
+         * Selects the binding for a message.
+         *
+         * @param all the bindings, at least one
          */
         Binding of(List<Binding> all, String routingKey, BasicProperties properties);
     }

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where a message goes.
+ * The result of routing a message.
  *
- * @param queues names of all, each once
- * @param byFilter those of them whose own binding to the message's exchange is a filter of
- *     addresses: one append reaches them together, every other needs its own
- * @param delayed those of them that hold the message back for as long as it says
- * @param remembering exchanges that keep it for queues which are bound later
+ * @param queues the names of all target queues
+ * @param byFilter the target queues whose direct binding to the message's exchange is an address
+ *     filter; one append reaches all of these, while every other queue needs its own
+ * @param delayed the target queues that hold the message back for its delay
+ * @param remembering the exchanges that keep the message for queues that are bound later
  */
 public record Route(
         Set<String> queues, Set<String> byFilter, Set<String> delayed, List<String> remembering) {
-    /** To no queue. */
+    /** The route of a message that reaches no queue. */
     public static final Route NOWHERE = new Route(Set.of(), Set.of(), Set.of(), List.of());
 }

@@ -24,8 +24,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 
 /**
- * The exchanges of one virtual host, its bindings, and the names of its queues. Any thread: a lock
- * covers memory only.
+ * The exchanges, bindings and queue names of one virtual host. Thread-safe; the lock is held only
+ * for in-memory work.
  */
 public final class RoutingTable {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -37,9 +37,9 @@ public final class RoutingTable {
     private volatile long version;
 
     /**
-     * What a change took away.
+     * The exchanges and bindings that a change removed.
      *
-     * @param exchanges that went because their last binding did, or were deleted themselves
+     * @param exchanges those deleted explicitly, or automatically with their last binding
      */
     public record Removed(List<Exchange> exchanges, List<Binding> bindings) {
         private Removed() {
@@ -47,12 +47,12 @@ public final class RoutingTable {
         }
     }
 
-    /** Goes up with every change: what was found before may not hold any more. */
+    /** Returns a number that increases with every change, to invalidate cached routes. */
     public long version() {
         return version;
     }
 
-    /** Has {@link #version} go up because of something else that was asked beside the table. */
+    /** Increases {@link #version} after an external change that invalidates cached routes. */
     public void outdate() {
         lock.writeLock().lock();
         try {
@@ -83,7 +83,7 @@ public final class RoutingTable {
         }
     }
 
-    /** Adds an exchange, unless there is one of that name, which is the answer then. */
+    /** Adds an exchange and returns null, or returns the existing exchange with that name. */
     public @Nullable Exchange add(Exchange exchange) {
         lock.writeLock().lock();
         try {
@@ -97,10 +97,10 @@ public final class RoutingTable {
     }
 
     /**
-     * Says, from now on and for the exchanges that there are, what the alternate of an exchange is
-     * that was declared without one. Whoever keeps what {@link #route} said is to ask again.
+     * Sets the source of alternate exchanges for existing and future exchanges that were declared
+     * without one. Cached results of {@link #route} become invalid.
      *
-     * @param policy told an exchange's name; null: none
+     * @param policy maps an exchange name to its alternate, or to null if it has none
      */
     public void alternates(Function<String, @Nullable String> policy) {
         lock.writeLock().lock();
@@ -118,7 +118,7 @@ public final class RoutingTable {
         return declared == null ? alternates.apply(exchange.name()) : declared;
     }
 
-    /** Takes an exchange away, with all its bindings. */
+    /** Removes an exchange and all its bindings. */
     public Removed removeExchange(String name) {
         lock.writeLock().lock();
         try {
@@ -152,7 +152,7 @@ public final class RoutingTable {
         }
     }
 
-    /** Takes a queue away, with all its bindings. */
+    /** Removes a queue and all its bindings. */
     public Removed removeQueue(String name) {
         lock.writeLock().lock();
         try {
@@ -218,7 +218,7 @@ public final class RoutingTable {
         }
     }
 
-    /** Whether there are bindings from the exchange. */
+    /** Returns true if the exchange is the source of any binding. */
     public boolean isUsed(String exchange) {
         lock.readLock().lock();
         try {
@@ -229,7 +229,7 @@ public final class RoutingTable {
         }
     }
 
-    /** Whether there is such a binding. */
+    /** Returns true if the binding exists. */
     public boolean has(Binding binding) {
         lock.readLock().lock();
         try {
@@ -240,7 +240,7 @@ public final class RoutingTable {
         }
     }
 
-    /** What keeps a binding from being added, or null. */
+    /** Returns the error that prevents adding the binding, or null. */
     public @Nullable AmqpException fault(Binding binding, String virtualHost) {
         lock.readLock().lock();
         try {
@@ -253,7 +253,7 @@ public final class RoutingTable {
     /**
      * Checks that a binding may be added.
      *
-     * @throws AmqpException an end of it is missing, or its arguments are wrong
+     * @throws AmqpException if its source or destination is missing, or its arguments are invalid
      */
     public void check(Binding binding, String virtualHost) {
         AmqpException fault = fault(binding, virtualHost);
@@ -263,9 +263,9 @@ public final class RoutingTable {
     }
 
     /**
-     * Adds a binding; one that is there changes nothing.
+     * Adds a binding. Adding an existing binding has no effect.
      *
-     * @return whether it was not there
+     * @return true if the binding is new
      * @throws AmqpException as {@link #check}
      */
     public boolean bind(Binding binding, String virtualHost) {
@@ -292,7 +292,7 @@ public final class RoutingTable {
         }
     }
 
-    /** Takes a binding away, if it is there. */
+    /** Removes a binding if it exists. */
     public Removed unbind(Binding binding) {
         lock.writeLock().lock();
         try {
@@ -308,7 +308,7 @@ public final class RoutingTable {
     /**
      * Finds the queues of a message.
      *
-     * @param exchange there is one of that name, or it is the default exchange
+     * @param exchange the name of an existing exchange or of the default exchange
      * @param more further routing keys (RabbitMQ's CC and BCC)
      */
     public Route route(
@@ -323,8 +323,8 @@ public final class RoutingTable {
     }
 
     /**
-     * Whether messages of one routing key, none of which has headers, all go the same way: whether
-     * neither the exchange nor any that it may pass them on to looks at anything else.
+     * Returns true if the routing key alone determines the route of a message without headers, in
+     * this exchange and in every exchange that it may forward to.
      */
     public boolean isDecidedByKey(String exchange) {
         lock.readLock().lock();

@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The binding's key is a pattern of words: {@code *} is any one, {@code #} any number, none
- * included. All patterns are one tree, walked word by word with every place that a key may have
- * reached so far, so no pattern makes it look at a place twice.
+ * The bindings of a topic exchange. A binding key is a pattern in which {@code *} matches one word
+ * and {@code #} zero or more. All patterns form one trie. Matching advances the set of reachable
+ * nodes word by word, so no pattern causes backtracking.
  */
 final class TopicBindings implements Bindings {
     private final Node root = new Node("", false);
@@ -69,7 +69,7 @@ final class TopicBindings implements Bindings {
         }
     }
 
-    /** Adds a node, and the {@code #} behind it, which needs no word. */
+    /** Adds a node and the {@code #} nodes that follow it, which can match zero words. */
     private static void reach(@Nullable Node node, Set<Node> reached) {
         Node next = node;
         while (next != null && reached.add(next)) {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** One message on its way; visits each exchange once, so circles end. */
+/** Routes one message through the exchanges. Each exchange is visited once, so cycles terminate. */
 final class Walk {
     private final Map<String, Node> exchanges;
     private final Set<String> allQueues;
@@ -27,7 +27,7 @@ final class Walk {
     private final Set<String> seen = new HashSet<>();
     private final Deque<String> next = new ArrayDeque<>();
 
-    /** Exchanges that were reached through one that delays. */
+    /** The exchanges that were reached through a delayed exchange. */
     private final Set<String> late = new HashSet<>(0);
 
     Walk(
@@ -70,7 +70,7 @@ final class Walk {
             return;
         }
         Node node = exchanges.get(name);
-        if (node != null) { // an alternate exchange need not be there
+        if (node != null) { // an alternate exchange need not exist
             visit(node, name.equals(first), delays);
         }
     }

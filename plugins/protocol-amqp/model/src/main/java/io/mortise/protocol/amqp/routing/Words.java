@@ -5,11 +5,11 @@ package io.mortise.protocol.amqp.routing;
 import java.util.Arrays;
 import java.util.List;
 
-/** Routing keys as topic exchanges see them: words with dots between. */
+/** Splits routing keys into dot-separated words, as topic exchanges do. */
 public final class Words {
     private Words() {}
 
-    /** The words; an empty key has none. */
+    /** Splits a routing key into words. An empty key has none. */
     public static List<String> of(String routingKey) {
         return routingKey.isEmpty() ? List.of() : Arrays.asList(routingKey.split("\\.", -1));
     }

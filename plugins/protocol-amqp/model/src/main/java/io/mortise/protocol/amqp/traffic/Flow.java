@@ -4,39 +4,39 @@ package io.mortise.protocol.amqp.traffic;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Counts of what happens to messages. Any thread. */
+/** Counters of message events. Thread-safe. */
 public final class Flow {
     private static final Step[] STEPS = Step.values();
 
-    /** Of what nothing went through. */
+    /** A shared instance whose counts are all zero. */
     public static final Flow NONE = new Flow();
 
     private final AtomicLongArray counts = new AtomicLongArray(STEPS.length);
 
-    /** What can happen to a message. */
+    /** The message events that are counted. */
     public enum Step {
-        /** A client published it. */
+        /** A client published the message. */
         PUBLISHED,
-        /** The same on a channel with confirms. */
+        /** A client published the message on a channel in confirm mode. */
         PUBLISHED_TO_CONFIRM,
         CONFIRMED,
-        /** A queue was there for it. */
+        /** The message was routed to a queue. */
         ROUTED,
-        /** No queue was there for it, and nobody wanted to know. */
+        /** The message was unroutable and was dropped. */
         DROPPED,
-        /** No queue was there for it: it went back to its publisher. */
+        /** The message was unroutable and was returned to its publisher. */
         RETURNED,
-        /** A consumer got it that acknowledges. */
+        /** The message was delivered to a consumer with manual acknowledgement. */
         DELIVERED,
-        /** A consumer got it that does not. */
+        /** The message was delivered to a consumer with automatic acknowledgement. */
         DELIVERED_SETTLED,
-        /** basic.get took it, to acknowledge it. */
+        /** The message was fetched by basic.get with manual acknowledgement. */
         TAKEN,
-        /** basic.get took it for good. */
+        /** The message was fetched by basic.get with automatic acknowledgement. */
         TAKEN_SETTLED,
-        /** basic.get found none. */
+        /** A basic.get found the queue empty. */
         FOUND_EMPTY,
-        /** It was with somebody before; counted besides. */
+        /** The message was redelivered. This is counted in addition to the delivery. */
         REDELIVERED,
         ACKNOWLEDGED
     }
@@ -51,7 +51,7 @@ public final class Flow {
         return counts.get(step.ordinal());
     }
 
-    /** Messages that clients got in any way. */
+    /** Returns the number of messages sent to clients, by delivery or basic.get. */
     public long handedOut() {
         return of(Step.DELIVERED)
                 + of(Step.DELIVERED_SETTLED)

@@ -5,9 +5,11 @@ package io.mortise.protocol.amqp.traffic;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How large published messages are, by upper bounds. Any thread. */
+/** A histogram of the payload sizes of published messages. Thread-safe. */
 public final class Sizes {
-    /** Largest payload of each class but the last, which has no bound; those of RabbitMQ. */
+    /**
+     * The inclusive upper bounds of the buckets in bytes, as in RabbitMQ. The last bucket has none.
+     */
     private static final int[] BOUNDS = {
         100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 50_000_000, 100_000_000
     };
@@ -15,7 +17,7 @@ public final class Sizes {
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS.length + 1);
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Which class a payload is in. */
+    /** Returns the bucket of a payload size. */
     public static int classOf(int payloadBytes) {
         int at = 0;
         while (at < BOUNDS.length && payloadBytes > BOUNDS[at]) {
@@ -28,17 +30,19 @@ public final class Sizes {
         return BOUNDS.length + 1;
     }
 
-    /** The bound of a class; {@link Double#POSITIVE_INFINITY} of the last. */
+    /**
+     * Returns the upper bound of a bucket, or {@link Double#POSITIVE_INFINITY} for the last one.
+     */
     public static double bound(int sizeClass) {
         return sizeClass == BOUNDS.length ? Double.POSITIVE_INFINITY : BOUNDS[sizeClass];
     }
 
-    /** Adds messages of one class. */
+    /** Adds messages to a bucket. */
     public void add(int sizeClass, long messages) {
         counts.getAndAdd(sizeClass, messages);
     }
 
-    /** Adds the bytes of messages that were added. */
+    /** Adds to the total of payload bytes. */
     public void addBytes(long payloads) {
         bytes.getAndAdd(payloads);
     }

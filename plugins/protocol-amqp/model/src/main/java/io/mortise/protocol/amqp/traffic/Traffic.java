@@ -6,29 +6,29 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** What the plugin has seen since it started. Any thread. */
+/** The plugin's traffic statistics since it started. Thread-safe. */
 public final class Traffic {
     private final Flow published = new Flow();
     private final Sizes sizes = new Sizes();
     private final Map<QueueType, Flow> byType = new EnumMap<>(QueueType.class);
     private final AtomicLongArray events = new AtomicLongArray(Event.values().length);
 
-    /** Of the queue that a message was in. */
+    /** The queue types for which deliveries are counted separately. */
     public enum QueueType {
         CLASSIC,
         QUORUM,
         STREAM
     }
 
-    /** What comes and goes. */
+    /** The lifecycle events that are counted. */
     public enum Event {
-        /** A client has shown who it is. */
+        /** A client has authenticated. */
         LOGGED_IN,
         CONNECTION_OPENED,
         CONNECTION_CLOSED,
         CHANNEL_OPENED,
         CHANNEL_CLOSED,
-        /** Somebody asked for it, whether it was there or not. */
+        /** A client declared a queue, whether or not it existed. */
         QUEUE_DECLARED,
         QUEUE_CREATED,
         QUEUE_DELETED
@@ -40,17 +40,17 @@ public final class Traffic {
         }
     }
 
-    /** What came from publishers. */
+    /** Returns the counters of published messages. */
     public Flow published() {
         return published;
     }
 
-    /** How large that was. */
+    /** Returns the size histogram of published messages. */
     public Sizes sizes() {
         return sizes;
     }
 
-    /** What went to consumers, from queues of that type. */
+    /** Returns the counters of deliveries from queues of a type. */
     public Flow from(QueueType type) {
         return byType.getOrDefault(type, published);
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** How many messages go through channels, queues and the plugin: for those who monitor it. */
+/** Message statistics of channels, queues and the whole plugin, for monitoring. */
 @NullMarked
 package io.mortise.protocol.amqp.traffic;
 

@@ -34,12 +34,12 @@ class PerlSyntaxTest {
     @CsvSource(
             delimiter = '~',
             value = {
-                "[:alpha:]+ ~ write [[:alpha:]] for a class of characters",
-                "[[:letters:]] ~ there is no class [:letters:]",
+                "[:alpha:]+ ~ write [[:alpha:]] for a POSIX character class",
+                "[[:letters:]] ~ unknown POSIX character class [:letters:]",
                 "[a[b] ~ write \\[ for a bracket within [a[b]",
                 "[a-z&&b] ~ write &\\& within [a-z&&b]",
-                "(?U)a ~ of the flags in (?U) only i, m, s and x are known",
-                "a(?d:b) ~ of the flags in (?d) only i, m, s and x are known",
+                "(?U)a ~ of the flags in (?U), only i, m, s and x are supported",
+                "a(?d:b) ~ of the flags in (?d), only i, m, s and x are supported",
                 "( ~ pattern should be a regular expression but got '('",
                 "*a ~ pattern should be a regular expression but got '*a'"
             })

@@ -17,7 +17,10 @@ import io.mortise.spi.security.Security;
 
 import java.util.List;
 
-/** RabbitMQ's three rights, asked of the broker's rules, and what topic permissions say of keys. */
+/**
+ * Checks RabbitMQ's configure, write and read permissions against the broker's access rules, and
+ * routing keys against topic permissions.
+ */
 final class Access {
     private static final String IMPERSONATOR = VirtualHosts.TAG + "impersonator";
 
@@ -51,7 +54,9 @@ final class Access {
         check(client, Operation.READ, ResourceType.EXCHANGE, exchange);
     }
 
-    /** Which keys of a topic exchange a client may publish with, where somebody has said that. */
+    /**
+     * Checks the routing keys of a publish to a topic exchange against the user's topic permission.
+     */
     void writeKeys(
             ClientConnection client, VirtualHost host, Exchange exchange, List<String> keys) {
         for (String key : keys) {
@@ -59,7 +64,7 @@ final class Access {
         }
     }
 
-    /** The same of a binding's key; an exchange that is not there has none. */
+    /** Checks a binding key against the user's topic permission, if the source exchange exists. */
     void readKey(ClientConnection client, VirtualHost host, Binding binding) {
         Exchange exchange = host.table().exchange(binding.source());
         if (exchange != null) {
@@ -82,7 +87,7 @@ final class Access {
         }
     }
 
-    /** Whether a client may say that a message is somebody else's: RabbitMQ's tag for that. */
+    /** Returns true if the client has RabbitMQ's impersonator tag, which allows any user_id. */
     boolean impersonates(ClientConnection client) {
         return !client.login().anonymous()
                 && security.allowed(
@@ -93,14 +98,14 @@ final class Access {
                         IMPERSONATOR);
     }
 
-    /** Changes when an answer may have changed. */
+    /** Returns a number that changes whenever an authorization result may have changed. */
     long version() {
         return security.version();
     }
 
     private void check(
             ClientConnection client, Operation operation, ResourceType type, String name) {
-        // Rules know the default exchange by the name that RabbitMQ gives it in permissions.
+        // Rules name the default exchange as RabbitMQ's permissions do.
         String known = type == ResourceType.EXCHANGE && name.isEmpty() ? "amq.default" : name;
         if (!security.allowed(client.principal(), client.host(), operation, type, known)) {
             security.refused(client.principal(), client.host(), operation, type, known);

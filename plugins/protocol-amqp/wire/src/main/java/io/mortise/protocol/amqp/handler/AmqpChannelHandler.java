@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 
 /**
- * The one handler of a client's channel: reads the protocol header, cuts frames, puts messages
- * together, and hands methods to the request handlers.
+ * The Netty handler of a client connection. It reads the protocol header, decodes frames, assembles
+ * messages and passes methods to the request handlers.
  */
 public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         implements FrameReader.Sink, ClientConnection.Events, ConnectedClient {
@@ -98,7 +98,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         connection.closing(cause.toString());
         if (!(cause instanceof IOException)) {
             handlers.loop().counters().failures().add(1);
-            LOG.error("{} is closed after a failure", connection, cause);
+            LOG.error("Closing {} after an unexpected error", connection, cause);
         }
         context.close();
     }
@@ -144,7 +144,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
             reading = false;
             unread = Unpooled.EMPTY_BUFFER;
             if (connection.state() == State.CLOSED) {
-                frames.release(); // nothing kept will be read
+                frames.release(); // the buffered bytes will never be read
             }
         }
     }
@@ -237,7 +237,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
 
     private void method(ClientChannel channel, Method method) {
         try {
-            if (method instanceof BasicPublish publish) { // the busiest first
+            if (method instanceof BasicPublish publish) { // the most frequent method first
                 handlers.channel().checkOpen(channel);
                 channel.content().begin(publish);
             } else if (handlers.earlierWork().isSeenBy(method, connection)) {
@@ -257,8 +257,8 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * The broker says behind this turn who may not write to an address: the client hears that
-     * first, as from RabbitMQ.
+     * Defers channel.close to a later task. The broker reports unauthorized publishes after the
+     * current event loop iteration, and as in RabbitMQ the client must receive that error first.
      */
     private void closeNextTurn(ClientChannel channel, ChannelClose close) {
         connection.pause(ClientConnection.WORKING);
@@ -267,13 +267,13 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
                     if (channel.isOpen()) {
                         handlers.channel().onMethod(channel, close);
                     } else if (connection.isOpen()) {
-                        channel.send(new ChannelCloseOk()); // both said goodbye at once
+                        channel.send(new ChannelCloseOk()); // both sides closed simultaneously
                     }
                 };
         connection.loop().executor().execute(() -> connection.goOn(next));
     }
 
-    /** Of a channel that was told to close, nothing counts but its answer. */
+    /** Handles a frame on a closing channel, where all but close and close-ok is ignored. */
     private void goodbye(ClientChannel channel, int type, ByteBuf payload) {
         if (type != Frames.METHOD) {
             return;

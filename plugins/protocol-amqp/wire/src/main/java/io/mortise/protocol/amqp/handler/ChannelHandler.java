@@ -38,7 +38,10 @@ import io.mortise.protocol.amqp.codec.method.TxRollback;
 import io.mortise.protocol.amqp.codec.method.TxSelect;
 import io.mortise.protocol.amqp.session.ClientChannel;
 
-/** Gives each method of a channel to whom it concerns; class channel itself is answered here. */
+/**
+ * Dispatches the methods of an AMQP channel to their handlers, and handles the methods of class
+ * channel itself.
+ */
 final class ChannelHandler {
     private final ExchangeHandler exchanges;
     private final QueueHandler queues;
@@ -57,7 +60,7 @@ final class ChannelHandler {
         this.transactions = transactions;
     }
 
-    /** Refuses what comes before channel.open. */
+    /** Checks that the channel was opened with channel.open. */
     void checkOpen(ClientChannel channel) {
         if (channel.state() != ClientChannel.State.OPEN) {
             throw new AmqpException(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'");
@@ -97,7 +100,7 @@ final class ChannelHandler {
             case TxRollback.CODE -> transactions.onRollback(channel);
             case ChannelFlow.CODE -> onFlow(channel, (ChannelFlow) method);
             case ChannelClose.CODE -> onClose(channel);
-            case AccessRequest.CODE -> channel.send(new AccessRequestOk(1)); // long out of use
+            case AccessRequest.CODE -> channel.send(new AccessRequestOk(1)); // obsolete method
             default -> throw new AmqpException(ReplyCode.COMMAND_INVALID, "unimplemented method");
         }
     }

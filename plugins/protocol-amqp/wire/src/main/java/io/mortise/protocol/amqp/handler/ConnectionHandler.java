@@ -38,17 +38,19 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Class connection: the handshake, and the end (AMQP 0-9-1, 2.2.4). */
+/** Handles the methods of class connection: the handshake and the close (AMQP 0-9-1, 2.2.4). */
 final class ConnectionHandler {
     static final int HEADER_BYTES = 8;
 
-    /** RabbitMQ's bound until connection.tune-ok: tokens come as passwords. */
+    /**
+     * RabbitMQ's frame size limit before connection.tune-ok, large enough for a token as password.
+     */
     static final int FIRST_FRAME_BYTES = 8192;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
     private static final byte[] HEADER = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
 
-    /** AMQP 0-9, which says the same, as RabbitMQ has it. */
+    /** The header of AMQP 0-9, which is treated like 0-9-1, as in RabbitMQ. */
     private static final byte[] OLDER_HEADER = {'A', 'M', 'Q', 'P', 1, 1, 0, 9};
 
     /** How long connection.open waits for a broker that is starting. */
@@ -137,7 +139,7 @@ final class ConnectionHandler {
         }
     }
 
-    /** RabbitMQ's names. */
+    /** Returns RabbitMQ's name for a connection state. */
     private static String stateName(State state) {
         return state == State.OPEN
                 ? "running"
@@ -154,7 +156,7 @@ final class ConnectionHandler {
         connection.tuned(method.channelMax(), (int) method.frameMax(), method.heartbeat());
     }
 
-    /** 0 stands for no limit, which is above any. */
+    /** Checks a negotiated value. 0 means unlimited and therefore exceeds any maximum. */
     private static void check(String what, long value, int least, int most) {
         if (value == 0 || value > most) {
             throw notAllowed(what, value, "higher than the maximum", most);
@@ -177,7 +179,7 @@ final class ConnectionHandler {
                         + ")");
     }
 
-    /** Bytes that a frame may have now. */
+    /** Returns the connection's current maximum frame size in bytes. */
     int frameLimit(ClientConnection connection) {
         return connection.isOpen() ? connection.maxFrameBytes() : FIRST_FRAME_BYTES;
     }
@@ -256,9 +258,9 @@ final class ConnectionHandler {
         }
     }
 
-    // Later
+    // Closing
 
-    /** Exclusive queues are gone when the client hears that the connection is. */
+    /** Handles connection.close. Exclusive queues are deleted before close-ok is sent. */
     private void onClose(ClientConnection connection) {
         if (!connection.isOpen()) {
             connection.closedByPeer();
@@ -274,7 +276,7 @@ final class ConnectionHandler {
                 .whenComplete((_, _) -> connection.goOn(connection::closedByPeer));
     }
 
-    /** The connection is over, however it came: everything that it held is let go. */
+    /** Releases all resources of a connection that has ended for any reason. */
     void release(ClientConnection connection) {
         connection.channels().forEach(ClientChannel::closed);
         connection.leave();

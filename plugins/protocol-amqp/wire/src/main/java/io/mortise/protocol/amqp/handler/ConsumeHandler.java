@@ -31,7 +31,7 @@ import io.mortise.spi.runtime.Clock;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
-/** Consumers, and messages taken one by one (AMQP 0-9-1, 1.8.3.3 and 1.8.3.10). */
+/** Handles consumers and basic.get (AMQP 0-9-1, 1.8.3.3 and 1.8.3.10). */
 final class ConsumeHandler {
     private final VirtualHosts hosts;
     private final Access access;
@@ -141,7 +141,7 @@ final class ConsumeHandler {
         }
     }
 
-    /** An argument that is a number. */
+    /** Returns an integer argument, or {@code absent} if it is not set. */
     private static long number(BasicConsume method, String argument, String queue, long absent) {
         FieldValue value = method.arguments().get(argument);
         if (value == null) {
@@ -160,7 +160,7 @@ final class ConsumeHandler {
         return number;
     }
 
-    /** A queue that is deleted by itself goes with its last consumer. */
+    /** Unregisters a consumer, and deletes an auto-delete queue after its last consumer. */
     private static void detach(ClientConnection client, VirtualHost host, DeclaredQueue queue) {
         if (queue.detach() && queue.autoDelete()) {
             host.deleteAutomatically(queue, true, client.loop().executor());
@@ -190,7 +190,7 @@ final class ConsumeHandler {
         }
     }
 
-    /** Counts first: the answer says how many are left. */
+    /** Handles basic.get. Messages are counted first, because the reply says how many remain. */
     void onGet(ClientChannel channel, BasicGet method) {
         ClientConnection client = channel.connection();
         String name = QueueHandler.expand(channel, method.queue());

@@ -13,16 +13,16 @@ import io.mortise.protocol.amqp.routing.ExchangeType;
 
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong with a declaration whoever makes it, and whatever is there already. */
+/** The checks of a declaration that depend neither on the user nor on existing objects. */
 public final class Declarations {
     private static final String ALTERNATE = "alternate-exchange";
 
     private Declarations() {}
 
     /**
-     * Checks a new queue: its name and its arguments.
+     * Validates the name and arguments of a new queue.
      *
-     * @throws AmqpException naming the fault as RabbitMQ does
+     * @throws AmqpException with RabbitMQ's error text
      */
     public static void checkNew(DeclaredQueue.Wanted wanted, String virtualHost) {
         Names.check("queue", wanted.name());
@@ -39,9 +39,9 @@ public final class Declarations {
     }
 
     /**
-     * The exchange that a method asks for.
+     * Returns the exchange that exchange.declare requests.
      *
-     * @throws AmqpException it has no name, or no such type
+     * @throws AmqpException if the name is empty or the type is unknown
      */
     public static Exchange exchange(ExchangeDeclare method) {
         ExchangeType type = ExchangeType.of(method.type());
@@ -61,16 +61,16 @@ public final class Declarations {
     }
 
     /**
-     * Checks a new exchange: its name and its alternate.
+     * Validates the name and alternate exchange of a new exchange.
      *
-     * @throws AmqpException naming the fault as RabbitMQ does
+     * @throws AmqpException with RabbitMQ's error text
      */
     public static void checkNew(Exchange wanted, String virtualHost) {
         Names.check("exchange", wanted.name());
         alternate(wanted, virtualHost);
     }
 
-    /** The exchange that takes what it cannot route, or null. */
+    /** Returns the alternate exchange for unroutable messages, or null. */
     static @Nullable String alternate(Exchange wanted, String virtualHost) {
         FieldValue value = wanted.arguments().get(ALTERNATE);
         if (value == null) {

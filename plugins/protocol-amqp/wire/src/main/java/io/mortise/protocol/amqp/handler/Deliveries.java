@@ -32,7 +32,9 @@ class Deliveries implements QueueListener {
     private final Tracing tracing;
 
     /**
-     * @param ownTimeoutMillis to acknowledge within, whatever the queue says; -1: as it says
+     * Creates the listener for one consumer.
+     *
+     * @param ownTimeoutMillis the consumer's acknowledgement timeout, or -1 to use the queue's
      * @param mapping shared by the event loop
      */
     Deliveries(
@@ -45,7 +47,7 @@ class Deliveries implements QueueListener {
         this.channel = channel;
         this.consumer = consumer;
         this.queue = queue;
-        this.tellsReturns = queue.isQuorum(); // how often a message came back
+        this.tellsReturns = queue.isQuorum(); // quorum queues report the delivery count
         this.ownTimeoutMillis = ownTimeoutMillis;
         this.mapping = mapping;
         this.tracing = tracing;
@@ -59,7 +61,7 @@ class Deliveries implements QueueListener {
         return consumer;
     }
 
-    /** Whether the connection and the channel's window take another message. */
+    /** Returns true if the connection is writable and the channel's prefetch window has room. */
     boolean hasRoom() {
         return channel.connection().outbox().isWritable() && channel.hasRoom();
     }
@@ -100,13 +102,15 @@ class Deliveries implements QueueListener {
         }
     }
 
-    /** What comes before the message. */
+    /** Returns the method that precedes the message's content. */
     Method method(long tag, boolean redelivered, OutboundMapping message) {
         return new BasicDeliver(
                 consumer.tag(), tag, redelivered, message.exchange(), message.routingKey());
     }
 
-    /** The queue hears it behind this call, which is its own. */
+    /**
+     * Applies the consumer's own timeout in a separate task, because a queue callback is running.
+     */
     private void renew(long queueTag) {
         channel.connection()
                 .loop()

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Lets a client find in the queues what it did before it asks for them, as with RabbitMQ: who
- * publishes and gets finds the message, who rejects one finds the dead letter, and what was
+ * Delays a client's methods until its earlier work is visible in the queues, as in RabbitMQ. A get
+ * after a publish finds the message, a get after a reject finds the dead letter, and a message
  * published before an unbind is not lost.
  */
 final class EarlierWork {
@@ -29,7 +29,9 @@ final class EarlierWork {
         this.hosts = hosts;
     }
 
-    /** Whether a method has to wait: its answer depends on what is not in the queues yet. */
+    /**
+     * Returns true if a method must wait, because its result depends on unfinished earlier work.
+     */
     boolean isSeenBy(Method method, ClientConnection connection) {
         if (!connection.underWay().any()) {
             return deletion(method, connection) != null;
@@ -40,7 +42,7 @@ final class EarlierWork {
                 || type == ExchangeDeclare.CODE >>> 16;
     }
 
-    /** Completes on the connection's loop when it is there. */
+    /** Completes on the connection's event loop when the earlier work is visible. */
     CompletionStage<Void> done(Method method, ClientConnection connection) {
         UnderWay underWay = connection.underWay();
         CompletionStage<Void> own =

@@ -10,14 +10,16 @@ import io.mortise.protocol.amqp.codec.ReplyCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a thing that is declared again is the one that is there: RabbitMQ's comparison, and its
- * words.
+ * Checks that a redeclaration is equivalent to the existing queue or exchange, with RabbitMQ's
+ * comparison and error texts.
  */
 final class Equivalence {
     private final String thing;
 
     /**
-     * @param thing as errors name it
+     * Creates a comparison.
+     *
+     * @param thing the queue or exchange as named in error texts
      */
     Equivalence(String thing) {
         this.thing = thing;

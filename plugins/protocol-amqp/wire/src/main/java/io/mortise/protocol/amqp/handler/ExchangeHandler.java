@@ -21,7 +21,10 @@ import io.mortise.protocol.amqp.session.ClientConnection;
 
 import java.util.concurrent.Executor;
 
-/** Class exchange (AMQP 0-9-1, 1.6; RabbitMQ's bindings between exchanges). */
+/**
+ * Handles the methods of class exchange (AMQP 0-9-1, 1.6) and RabbitMQ's exchange-to-exchange
+ * bindings.
+ */
 final class ExchangeHandler {
     private static final String ALTERNATE = "alternate-exchange";
 

@@ -14,7 +14,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.QueueDelivery;
 
-/** Answers basic.get: the connection reads on when that is done. */
+/** Answers basic.get. The connection resumes reading after the answer. */
 final class GetDelivery extends Deliveries {
     private boolean asked;
     private long left;
@@ -29,9 +29,9 @@ final class GetDelivery extends Deliveries {
     }
 
     /**
-     * Asks the queue for a message; the connection waits already.
+     * Requests one message from the queue. Reading must already be paused.
      *
-     * @param others messages that are ready besides
+     * @param others the number of other ready messages
      */
     void take(long others) {
         asked = true;
@@ -39,7 +39,7 @@ final class GetDelivery extends Deliveries {
         consumer().consumer().take();
     }
 
-    /** It was asked for: no window counts. */
+    /** Returns true, because prefetch limits do not apply to basic.get. */
     @Override
     boolean hasRoom() {
         return true;
@@ -66,7 +66,7 @@ final class GetDelivery extends Deliveries {
         answered();
     }
 
-    /** The queue went, perhaps while it was asked. */
+    /** Handles the deletion of the queue, which fails a pending basic.get. */
     @Override
     public void closed(Refusal reason) {
         channel().gone(consumer());
@@ -76,7 +76,7 @@ final class GetDelivery extends Deliveries {
         answered();
     }
 
-    /** Reads on behind this call, which is the queue's. */
+    /** Resumes reading in a separate task, because a queue callback is running. */
     private void answered() {
         if (asked) {
             asked = false;

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What the type x-recent-history remembers, and gives to those who are bound later. */
+/** Replays the messages of an x-recent-history exchange to newly bound destinations. */
 final class HistoryReplay {
     private HistoryReplay() {}
 
     /**
-     * Adds a binding; if it is new, its destination gets what the source remembers.
+     * Adds a binding and, if it is new, replays the source's history to its destination.
      *
-     * @param next what is done once all of that is safe
+     * @param next run when the binding and the replayed messages are stored
      */
     static void bind(
             ClientChannel channel, Method cause, VirtualHost host, Binding binding, Runnable next) {

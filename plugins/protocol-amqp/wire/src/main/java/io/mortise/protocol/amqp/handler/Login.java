@@ -15,25 +15,25 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a client showed of itself, as one of RabbitMQ's SASL mechanisms says it.
+ * The credentials that a client presented with one of RabbitMQ's SASL mechanisms.
  *
- * @param userName null: nothing was shown
- * @param password null likewise
+ * @param userName the user name, or null if none was presented
+ * @param password the password, or null if none was presented
  */
 @SuppressWarnings("ArrayRecordComponent") // handed through once, never compared
 record Login(@Nullable String userName, byte @Nullable [] password) {
-    /** The mechanism by which a certificate speaks for the client. */
+    /** The mechanism that authenticates a client by its TLS certificate. */
     static final String EXTERNAL = "EXTERNAL";
 
     private static final String MECHANISMS = "PLAIN AMQPLAIN ANONYMOUS";
 
-    /** Nothing was shown. */
+    /** A login without credentials. */
     static final Login NONE = new Login(null, null);
 
-    /** RabbitMQ's clients say so unless they are told something else. */
+    /** The default user name and password of RabbitMQ clients. */
     static final String GUEST = "guest";
 
-    /** What connection.start offers. */
+    /** Returns the mechanisms that connection.start offers. */
     static String mechanisms(boolean encrypted) {
         return encrypted ? MECHANISMS + " " + EXTERNAL : MECHANISMS;
     }
@@ -51,14 +51,17 @@ record Login(@Nullable String userName, byte @Nullable [] password) {
         };
     }
 
-    /** Whether it is what clients say that were told nothing. */
+    /** Returns true if these are the default credentials of RabbitMQ clients. */
     boolean isGuest() {
         return GUEST.equals(userName)
                 && password != null
                 && GUEST.equals(new String(password, StandardCharsets.UTF_8));
     }
 
-    /** RFC 4616: an identity to act for, a name, a password, with NUL before the last two. */
+    /**
+     * Parses a PLAIN response (RFC 4616): authorization identity, name and password, separated by
+     * NUL.
+     */
     private static Login plain(byte[] response) {
         int first = find(response, 0);
         int second = find(response, first + 1);
@@ -79,7 +82,7 @@ record Login(@Nullable String userName, byte @Nullable [] password) {
         return at;
     }
 
-    /** A field table without its length. */
+    /** Parses an AMQPLAIN response, which is a field table without its length prefix. */
     private static Login amqplain(byte[] response) {
         ByteBuf in = Unpooled.buffer(response.length + 4);
         FieldTable fields = read(in.writeInt(response.length).writeBytes(response));

@@ -29,7 +29,7 @@ import java.util.Set;
 
 import javax.security.auth.x500.X500Principal;
 
-/** Who a client is: connection.start-ok. */
+/** Authenticates clients (connection.start-ok and connection.update-secret). */
 final class LoginHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LoginHandler.class);
 
@@ -98,7 +98,7 @@ final class LoginHandler {
             @Nullable Admission admission,
             @Nullable Refusal refusal) {
         if (connection.state() != State.AUTHENTICATING) {
-            return; // gone meanwhile
+            return; // closed in the meantime
         }
         if (admission != null) {
             connection.authenticated(name(login, admission.principal()), admission);
@@ -111,7 +111,7 @@ final class LoginHandler {
                                     settings.maxFrameBytes(),
                                     settings.heartbeatSeconds()));
         } else if (login.isGuest() && isLoopback(connection)) {
-            // There is no such user: who was told no name is nobody, where nobody is let in.
+            // The guest login failed. Treat default credentials as anonymous, if that is allowed.
             anonymous(connection, method);
         } else {
             refuse(connection, method, String.valueOf(refusal));
@@ -119,8 +119,9 @@ final class LoginHandler {
     }
 
     /**
-     * A token says who it is, whatever name was shown with it; of the names that nobody has, only
-     * {@code guest} claims nothing.
+     * Returns the user name of a login. The principal's name applies whatever name was presented,
+     * for example with a token; only an anonymous client that presented {@code guest} keeps that
+     * name.
      */
     private static String name(Login login, Principal principal) {
         return principal.anonymous() && Login.GUEST.equals(login.userName())
@@ -145,8 +146,8 @@ final class LoginHandler {
     }
 
     /**
-     * RabbitMQ's rabbitmq_auth_mechanism_ssl: the subject of the client's certificate, as RFC 4514
-     * writes it, is the user's name.
+     * Authenticates a client by its certificate, like RabbitMQ's rabbitmq_auth_mechanism_ssl. The
+     * user name is the certificate's subject in RFC 4514 format.
      */
     private void external(ClientConnection connection, ConnectionStartOk method) {
         X509Certificate certificate = connection.certificate();
@@ -171,8 +172,8 @@ final class LoginHandler {
     }
 
     /**
-     * A newer secret for a login that runs out, a token say. For any other login whatever comes is
-     * well, as with RabbitMQ's own users.
+     * Renews an expiring login, such as a token, with a new secret. For other logins any secret is
+     * accepted, as for RabbitMQ's internal users.
      */
     void onUpdateSecret(ClientConnection connection, ConnectionUpdateSecret method) {
         if (!connection.loginExpires()) {
@@ -194,7 +195,7 @@ final class LoginHandler {
             @Nullable Admission admission,
             @Nullable Refusal refusal) {
         if (!connection.isOpen()) {
-            return; // gone meanwhile
+            return; // closed in the meantime
         }
         if (admission != null && admission.principal().equals(connection.login())) {
             connection.renewed(admission);
@@ -204,7 +205,7 @@ final class LoginHandler {
         LOG.debug(
                 "{}: new secret refused: {}",
                 connection,
-                refusal == null ? "it is another user's" : refusal);
+                refusal == null ? "the secret belongs to another user" : refusal);
         String text = "New secret was refused by one of the backends";
         Steps.fail(connection, method, new AmqpException(ReplyCode.NOT_ALLOWED, text));
     }
@@ -214,7 +215,7 @@ final class LoginHandler {
                 && connection.remote().getAddress().isLoopbackAddress();
     }
 
-    /** Clients that do not say that they understand a reason only see the connection end. */
+    /** Refuses a login. Clients without authentication_failure_close only see the socket close. */
     private static void refuse(
             ClientConnection connection, ConnectionStartOk method, @Nullable String why) {
         connection.closing("login refused: " + why);

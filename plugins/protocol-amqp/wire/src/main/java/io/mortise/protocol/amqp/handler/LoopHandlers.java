@@ -41,7 +41,7 @@ public final class LoopHandlers implements ServedLoops.Member {
                         new TransactionHandler(publish));
     }
 
-    /** The loop they belong to. */
+    /** Returns the event loop state that these handlers belong to. */
     @Override
     public ConnectionLoop loop() {
         return loop;

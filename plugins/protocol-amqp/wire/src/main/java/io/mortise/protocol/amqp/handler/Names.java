@@ -9,26 +9,26 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** Names that the broker makes, and the rules for those of clients. */
+/** Generates server-assigned names and validates the names that clients choose. */
 final class Names {
     private static final String RESERVED = "amq.";
     private static final int RANDOM_BYTES = 16;
 
     private Names() {}
 
-    /** A name that nobody has: RabbitMQ's {@code amq.gen-...} and {@code amq.ctag-...}. */
+    /** Generates a random name, such as RabbitMQ's {@code amq.gen-...} and {@code amq.ctag-...}. */
     static String random(String prefix, RandomGenerator random) {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
         return prefix + "-" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Line ends are taken out of names, as RabbitMQ does. */
+    /** Removes line breaks from a name, as RabbitMQ does. */
     static String strip(String name) {
         return name.replace("\n", "").replace("\r", "");
     }
 
-    /** Refuses a new name that only the broker may give. */
+    /** Rejects a new name that has the reserved prefix or contains a NUL. */
     static void check(String kind, String name) {
         if (name.startsWith(RESERVED)) {
             throw new AmqpException(
@@ -39,7 +39,7 @@ final class Names {
         }
     }
 
-    /** A thing, as errors name it. */
+    /** Formats a resource as it is named in error texts. */
     static String of(String kind, String name, String virtualHost) {
         return kind + " '" + name + "' in vhost '" + virtualHost + "'";
     }

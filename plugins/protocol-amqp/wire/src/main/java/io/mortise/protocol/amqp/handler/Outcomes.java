@@ -13,8 +13,8 @@ import io.mortise.spi.broker.PublishCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears what became of messages, used again and again so that a publish makes no garbage here. On
- * one loop.
+ * A pool of publish callbacks, which are reused to avoid an allocation per publish. Confined to one
+ * event loop.
  */
 final class Outcomes {
     private static final int MAX_KEPT = 4096;
@@ -23,10 +23,10 @@ final class Outcomes {
     private int kept;
 
     /**
-     * Waits for a message.
+     * Returns a callback for one message.
      *
-     * @param number that it is confirmed by; 0 if nobody waits
-     * @param parts how often it is appended
+     * @param number its confirm sequence number, or 0 if it is not confirmed
+     * @param parts the number of appends
      */
     Outcome of(ClientChannel channel, BasicPublish method, long number, int parts) {
         Outcome outcome = free;
@@ -48,7 +48,7 @@ final class Outcomes {
         }
     }
 
-    /** Of one message: it is safe once every part is. */
+    /** The callback of one message, which completes when all its appends have completed. */
     static final class Outcome implements PublishCallback {
         private final Outcomes owner;
         private @Nullable Outcome next;
@@ -95,7 +95,9 @@ final class Outcomes {
             told.connection().underWay().end();
         }
 
-        /** What the client can mend is an error of its channel, the rest a negative confirm. */
+        /**
+         * Reports the result: an invalid request as an AMQP error, any other refusal as basic.nack.
+         */
         private static void tell(
                 ClientChannel channel,
                 @Nullable BasicPublish method,

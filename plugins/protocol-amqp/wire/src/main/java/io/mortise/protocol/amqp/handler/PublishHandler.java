@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** basic.publish (AMQP 0-9-1, 1.8.3.7). */
+/** Handles basic.publish (AMQP 0-9-1, 1.8.3.7). */
 final class PublishHandler {
     private static final int REMEMBERED = 4096;
 
@@ -47,7 +47,9 @@ final class PublishHandler {
         this.clock = clock;
     }
 
-    /** What was found for one exchange and key, as long as nothing changes. */
+    /**
+     * A cached route for one exchange and key, valid until the routing table or the rules change.
+     */
     private record Known(
             Principal principal,
             String host,
@@ -58,7 +60,7 @@ final class PublishHandler {
             Targets targets) {}
 
     /**
-     * A whole message came.
+     * Handles a completely received message.
      *
      * @param body taken
      */
@@ -126,7 +128,7 @@ final class PublishHandler {
     /**
      * Publishes a message of a transaction.
      *
-     * @return completes once it is safe
+     * @return a future that completes when the message is durable
      */
     CompletableFuture<Void> commit(ClientChannel channel, Transaction.Held message) {
         BasicPublish method = message.method();
@@ -168,7 +170,10 @@ final class PublishHandler {
         };
     }
 
-    /** Who waits for each confirm is refused the first message that is too many. */
+    /**
+     * Delays the confirm until bounded queues have counted the message, so that a publisher that
+     * awaits each confirm is refused exactly at the queue's limit.
+     */
     private static PublishCallback whenCounted(
             ClientChannel channel, Targets targets, PublishCallback outcome) {
         Executor loop = channel.connection().loop().executor();
@@ -221,7 +226,9 @@ final class PublishHandler {
         }
     }
 
-    /** RabbitMQ's direct reply-to: the address that stands for this channel is made its own. */
+    /**
+     * Replaces the direct reply-to name in the reply-to property with the channel's reply queue.
+     */
     private static BasicProperties withReplyQueue(
             ClientChannel channel, BasicProperties properties) {
         if (!ReplyQueues.NAME.equals(properties.text(Property.REPLY_TO))) {
@@ -268,7 +275,7 @@ final class PublishHandler {
                             body);
         }
         if (targets.count() == 0) {
-            outcome.completed(null); // nobody will ever miss it
+            outcome.completed(null); // there is nothing to append
             return;
         }
         targets.append(
@@ -282,7 +289,7 @@ final class PublishHandler {
                 outcome);
     }
 
-    /** Before it is confirmed, as RabbitMQ does. */
+    /** Returns an unroutable message to its publisher before the confirm, as RabbitMQ does. */
     private static void giveBack(
             ClientChannel channel, BasicPublish method, BasicProperties properties, ByteBuf body) {
         channel.connection().loop().counters().returns().add(1);
@@ -298,7 +305,7 @@ final class PublishHandler {
                 .content(channel.number(), returned, properties.asBuffer(), body);
     }
 
-    // Where to
+    // Routing
 
     private Targets targets(
             ClientConnection client, BasicPublish method, BasicProperties properties) {
@@ -338,7 +345,7 @@ final class PublishHandler {
 
     private static int slot(BasicPublish method) {
         int hash = method.exchange().hashCode() * 31 + method.routingKey().hashCode();
-        return hash * 0x9E3779B9 >>> 20; // of 4 096
+        return hash * 0x9E3779B9 >>> 20; // one of 4 096 slots
     }
 
     private Exchange exchange(ClientConnection client, VirtualHost host, BasicPublish method) {

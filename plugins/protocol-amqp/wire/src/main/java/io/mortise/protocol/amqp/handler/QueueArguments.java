@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The arguments of queue.declare: what each may be, in RabbitMQ's words. */
+/** Validates the arguments of queue.declare, with RabbitMQ's error texts. */
 final class QueueArguments {
     private static final String TYPE = "x-queue-type";
     private static final String CLASSIC = "classic";
@@ -24,12 +24,12 @@ final class QueueArguments {
     private static final String RETRY_MAX = "x-delayed-retry-max";
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
 
-    /** RabbitMQ's bound of times: ten years. */
+    /** RabbitMQ's maximum duration: ten years. */
     private static final long MAX_MILLIS = 315_360_000_000L;
 
     private static final long MAX_PRIORITIES = 255;
 
-    /** What is wrong with a value, or null. */
+    /** Validates an argument value, and returns the error text or null. */
     private interface Rule {
         @Nullable String fault(FieldValue value, FieldTable arguments);
     }
@@ -81,7 +81,7 @@ final class QueueArguments {
         RULES.put(RETRY_MAX, (value, _) -> number(value, 1, MAX_MILLIS, "value_too_large"));
     }
 
-    /** Arguments that only one type of queue has. */
+    /** The arguments that each queue type does not support. */
     private static final Map<String, Set<String>> NOT_OF =
             Map.of(
                     CLASSIC,
@@ -109,9 +109,9 @@ final class QueueArguments {
     private QueueArguments() {}
 
     /**
-     * Checks a declaration.
+     * Validates a declaration.
      *
-     * @param queue as errors name it
+     * @param queue the queue as named in error texts
      */
     static void check(DeclaredQueue.Wanted wanted, String queue) {
         FieldTable arguments = wanted.arguments();
@@ -173,7 +173,7 @@ final class QueueArguments {
         }
     }
 
-    /** Refuses a declaration that differs from what is there. */
+    /** Rejects a declaration that differs from the existing queue. */
     static void checkSame(DeclaredQueue there, DeclaredQueue.Wanted wanted, String queue) {
         Equivalence same = new Equivalence(queue);
         same.check("durable", there.durable(), wanted.durable() && wanted.owner() == null);
@@ -203,7 +203,7 @@ final class QueueArguments {
         };
     }
 
-    // Values; what is wrong with them reads as RabbitMQ prints it
+    // Value checks, with error texts as RabbitMQ prints them
 
     private static @Nullable String type(FieldValue value, char type) {
         return value.type() == type ? null : "{unacceptable_type," + value.typeName() + "}";

@@ -31,7 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
-/** Class queue (AMQP 0-9-1, 1.7). */
+/** Handles the methods of class queue (AMQP 0-9-1, 1.7). */
 final class QueueHandler {
     private final VirtualHosts hosts;
     private final Access access;
@@ -98,7 +98,10 @@ final class QueueHandler {
                 });
     }
 
-    /** Who asks may ask so whether there are direct replies, who answers whether anyone waits. */
+    /**
+     * Handles the declaration of a reply queue. A requester uses it to test for direct reply-to
+     * support, and a responder to test whether the requester is still waiting.
+     */
     private static void onDeclareReply(
             ClientChannel channel, QueueDeclare method, VirtualHost host, String name) {
         if (!name.equals(ReplyQueues.NAME) && host.queue(name) == null) {
@@ -184,7 +187,10 @@ final class QueueHandler {
                 _ -> channel.send(new QueueUnbindOk()));
     }
 
-    /** An empty name is that of the last queue declared here, and then so is an empty key. */
+    /**
+     * Creates a binding. An empty queue name means the channel's last declared queue; an empty key
+     * then means that queue's name.
+     */
     private static Binding binding(
             ClientChannel channel,
             String queue,
@@ -208,7 +214,7 @@ final class QueueHandler {
         }
     }
 
-    // The rest
+    // Purge and delete
 
     void onPurge(ClientChannel channel, QueuePurge method) {
         ClientConnection client = channel.connection();
@@ -271,7 +277,7 @@ final class QueueHandler {
         }
     }
 
-    /** The queue of a name that may be empty: then it is the last one declared on the channel. */
+    /** Returns the queue name, or the channel's last declared queue if the name is empty. */
     static String expand(ClientChannel channel, String name) {
         if (!name.isEmpty()) {
             return name;
@@ -281,7 +287,9 @@ final class QueueHandler {
         return channel.lastQueue();
     }
 
-    /** The queue of that name, if there is one and the client may use it. */
+    /**
+     * Returns the queue with that name, or throws if it is missing or another connection owns it.
+     */
     static DeclaredQueue find(ClientConnection client, VirtualHost host, String name) {
         DeclaredQueue queue = host.queue(name);
         if (queue == null) {

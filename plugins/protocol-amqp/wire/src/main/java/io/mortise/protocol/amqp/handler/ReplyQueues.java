@@ -12,16 +12,16 @@ import io.mortise.protocol.amqp.session.ClientChannel;
 import java.util.random.RandomGenerator;
 
 /**
- * RabbitMQ's direct reply-to: who consumes from {@code amq.rabbitmq.reply-to} gets a queue that
- * lives as long as the consumer, and what it publishes with that name as its reply-to is sent on
- * with the queue's.
+ * Implements RabbitMQ's direct reply-to. A consumer of {@code amq.rabbitmq.reply-to} gets a queue
+ * that lives as long as the consumer. When its channel publishes with that reply-to value, the
+ * value is replaced by the queue's name.
  */
 final class ReplyQueues {
     static final String NAME = "amq.rabbitmq.reply-to";
 
     private ReplyQueues() {}
 
-    /** The queue of a consumer of replies. */
+    /** Returns the declaration of the queue for a reply consumer. */
     static DeclaredQueue.Wanted wanted(
             ClientChannel channel, BasicConsume method, RandomGenerator random) {
         if (!method.noAck()) {

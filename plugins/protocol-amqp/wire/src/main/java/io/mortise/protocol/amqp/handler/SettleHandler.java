@@ -16,7 +16,10 @@ import io.mortise.protocol.amqp.session.Transaction;
 import io.mortise.protocol.amqp.session.Unsettled.Settlement;
 import io.mortise.spi.queue.QueueConsumer;
 
-/** What clients do with deliveries (AMQP 0-9-1, 1.8.3.13 on; RabbitMQ's basic.nack). */
+/**
+ * Handles the acknowledgement, rejection and recovery of deliveries (AMQP 0-9-1, from 1.8.3.13;
+ * RabbitMQ's basic.nack).
+ */
 final class SettleHandler {
     private static final Settlement ACKNOWLEDGE =
             (consumer, queueTag, _) -> {
@@ -30,7 +33,7 @@ final class SettleHandler {
     private static final Settlement REJECT =
             (consumer, queueTag, _) -> mayDie(consumer).reject(queueTag);
 
-    /** What the client does not acknowledge may be a dead letter, which it finds then. */
+    /** Records that the settlement may create a dead letter, so that later methods wait for it. */
     private static QueueConsumer mayDie(ChannelConsumer consumer) {
         if (consumer.listener() instanceof Deliveries deliveries) {
             deliveries.channel().connection().underWay().died(consumer.queue());

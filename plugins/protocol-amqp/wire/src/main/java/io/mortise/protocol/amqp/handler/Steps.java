@@ -15,17 +15,17 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** What goes on when something was waited for, and how errors reach the client. */
+/** Continues a method after an asynchronous step, and reports errors to the client. */
 final class Steps {
     private static final Logger LOG = LoggerFactory.getLogger(Steps.class);
 
     private Steps() {}
 
     /**
-     * Reads nothing more from the connection until a stage has completed, then goes on.
+     * Pauses reading from the connection until a stage completes, then continues with its result.
      *
-     * @param stage completes on the connection's loop
-     * @param next not told if the channel was closed meanwhile
+     * @param stage completes on the connection's event loop
+     * @param next not called if the channel was closed in the meantime
      */
     static <T> void then(
             ClientChannel channel, Method cause, CompletionStage<T> stage, Consumer<T> next) {
@@ -59,7 +59,7 @@ final class Steps {
         }
     }
 
-    /** Ends the channel, or the connection if the error is one of those. */
+    /** Closes the channel, or the whole connection for a connection-level error. */
     static void fail(ClientChannel channel, @Nullable Method cause, AmqpException error) {
         ClientConnection connection = channel.connection();
         if (error.code().closesConnection()) {
@@ -71,7 +71,7 @@ final class Steps {
         channel.close(error, cause);
     }
 
-    /** Ends the connection. */
+    /** Closes the connection with an error. */
     static void fail(ClientConnection connection, @Nullable Method cause, AmqpException error) {
         connection.loop().counters().connectionErrors().add(1);
         connection.close(error, cause);

@@ -24,9 +24,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Sends the messages of a stream to one consumer, which takes nothing from others: settling makes
- * room for more, and is nothing else. To the queue it is a consumer that never gets a message, so
- * that it is counted and hears of the queue's end. On the connection's loop.
+ * Sends the messages of a stream to one consumer. Reading does not remove messages, and settling
+ * only frees prefetch capacity. It also registers with the queue as a consumer that never receives
+ * a message, so that it is counted and is notified when the queue is deleted. Confined to the
+ * connection's event loop.
  */
 final class StreamDeliveries extends Deliveries implements QueueConsumer, Messages.Listener {
     private static final long MEMORY_RETRY_MILLIS = 200;
@@ -54,9 +55,9 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
     }
 
     /**
-     * Begins, behind this call.
+     * Starts reading the stream. Deliveries begin after this call returns.
      *
-     * @param counted its end at the queue
+     * @param counted the consumer that is registered with the queue
      */
     void begin(QueueConsumer counted, Messages messages, Partition log, StreamStart start) {
         member = counted;
@@ -141,36 +142,36 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
         }
     }
 
-    // What is settled stays where it is.
+    // Settling does not remove a message from a stream.
 
     @Override
     public void acknowledge(long tag) {
-        // there is room now: the channel says so
+        // nothing to do: the channel resumes consumers that have capacity again
     }
 
     @Override
     public void acknowledgeUpTo(long tag) {
-        // likewise
+        // no effect on a stream
     }
 
     @Override
     public void release(long tag) {
-        // likewise
+        // no effect on a stream
     }
 
     @Override
     public void fail(long tag) {
-        // likewise
+        // no effect on a stream
     }
 
     @Override
     public void reject(long tag) {
-        // likewise
+        // no effect on a stream
     }
 
     @Override
     public void renew(long tag, long millis) {
-        // nobody waits for it
+        // stream deliveries have no acknowledgement timeout
     }
 
     @Override
@@ -180,7 +181,7 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
 
     @Override
     public void prefetch(int messages) {
-        // its own holds, and the channel's window is looked at with each message
+        // the consumer keeps its own prefetch, and the channel's is checked for each message
     }
 
     @Override

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which messages of a stream a consumer wants: {@code x-stream-filter} against the header {@code
+ * A stream consumer's filter, which compares {@code x-stream-filter} with the header {@code
  * x-stream-filter-value}.
  *
- * @param values null: all messages
- * @param unfiltered whether those without that header are wanted too
+ * @param values the accepted values, or null to accept all messages
+ * @param unfiltered whether messages without the header are accepted too
  */
 record StreamFilter(@Nullable Set<String> values, boolean unfiltered) {
     private static final String VALUE = "x-stream-filter-value";

@@ -16,12 +16,12 @@ import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.runtime.Clock;
 
-/** What a consumer of a stream asks for, checked as RabbitMQ does. */
+/** The parameters of a stream consumer, validated as in RabbitMQ. */
 record StreamReading(Partition log, StreamStart start, StreamFilter filter) {
     /**
-     * Reads basic.consume.
+     * Parses basic.consume for a stream.
      *
-     * @throws AmqpException a stream cannot be read so
+     * @throws AmqpException if the stream cannot be consumed with these options
      */
     static StreamReading of(
             ClientChannel channel,
@@ -70,7 +70,7 @@ record StreamReading(Partition log, StreamStart start, StreamFilter filter) {
         deliveries.begin(queue.queue().consume(spec, deliveries), messages, log, start);
     }
 
-    /** Refuses what nobody can do with a stream. */
+    /** Rejects a method that streams do not support, if the queue is a stream. */
     static void refuse(String method, DeclaredQueue queue, VirtualHost host) {
         if (queue.isStream()) {
             throw new AmqpException(

@@ -14,29 +14,29 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
-/** Where a consumer of a stream begins: the argument {@code x-stream-offset}. */
+/** The start position of a stream consumer, from the argument {@code x-stream-offset}. */
 sealed interface StreamStart {
     String ARGUMENT = "x-stream-offset";
 
-    /** With the first message there is. */
+    /** Starts at the oldest message. */
     record First() implements StreamStart {}
 
-    /** With the last message there is. */
+    /** Starts at the newest message. */
     record Last() implements StreamStart {}
 
-    /** With what comes from now on. */
+    /** Starts at the next message that is published. */
     record Next() implements StreamStart {}
 
-    /** At an offset, or at the end of the log that is nearer. */
+    /** Starts at an offset, clamped to the range of the log. */
     record Offset(long offset) implements StreamStart {}
 
-    /** With the first message that is not older. */
+    /** Starts at the first message whose timestamp is at or after the given time. */
     record Since(long wallMillis) implements StreamStart {}
 
     /**
-     * Reads the argument.
+     * Parses the argument.
      *
-     * @throws AmqpException PRECONDITION_FAILED: it says none of these
+     * @throws AmqpException PRECONDITION_FAILED if its value is invalid
      */
     static StreamStart of(FieldTable arguments, long nowMillis, String queue) {
         FieldValue value = arguments.get(ARGUMENT);
@@ -56,7 +56,9 @@ sealed interface StreamStart {
         };
     }
 
-    /** Tells the offset, on {@code loop}, perhaps within this call. */
+    /**
+     * Passes the start offset to the callback on {@code loop}, possibly before this call returns.
+     */
     default void find(Partition log, Executor loop, LongConsumer told) {
         long first = log.logStartOffset();
         long end = Math.max(first, log.lastStableOffset());

@@ -10,7 +10,10 @@ import io.mortise.spi.broker.Tracing;
 
 import org.jspecify.annotations.Nullable;
 
-/** Tells the tracing of what one connection publishes. On its loop. */
+/**
+ * A publisher that reports the messages of one connection to tracing. Confined to the connection's
+ * event loop.
+ */
 record TracedPublisher(Publisher publisher, Tracing tracing, ClientConnection connection)
         implements Publisher {
     @Override

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Classes tx and confirm, of which a channel has one. A commit publishes and settles what waited,
- * and is answered when all of it is durable; as with RabbitMQ it is not one step for more than one
- * queue.
+ * Handles the classes tx and confirm, which are mutually exclusive on a channel. A commit applies
+ * the pending publishes and settlements and is answered when all are durable. As in RabbitMQ, it is
+ * not atomic across queues.
  */
 final class TransactionHandler {
     private final PublishHandler publish;

@@ -5,17 +5,19 @@ package io.mortise.protocol.amqp.session;
 import io.mortise.spi.plugin.PluginConfig;
 
 /**
- * The plugin's settings; plugin.json documents them.
+ * The plugin's settings, which plugin.json documents.
  *
- * @param maxMessageBytes largest body taken
- * @param maxFrameBytes offered to clients, which may ask for less
- * @param maxChannels likewise, per connection
- * @param heartbeatSeconds likewise; 0: none unless the client wants them
- * @param handshakeTimeoutSeconds until a connection must be open
- * @param diskFreeLimitBytes with less on a disk of their messages publishers wait; 0: they never do
- * @param maxConnectionsPerUser at once; -1: any number
- * @param maxConnectionsPerVirtualHost likewise
- * @param maxChannelsPerUser likewise, on all its connections
+ * @param maxMessageBytes the maximum body size
+ * @param maxFrameBytes the maximum frame size offered to clients, which may ask for less
+ * @param maxChannels the maximum number of channels per connection offered to clients
+ * @param heartbeatSeconds the interval offered to clients; 0 means none unless the client asks for
+ *     one
+ * @param handshakeTimeoutSeconds the time within which a connection must be open
+ * @param diskFreeLimitBytes the free disk space below which publishers are blocked; 0 disables
+ *     blocking
+ * @param maxConnectionsPerUser the limit of concurrent connections, or -1 for unlimited
+ * @param maxConnectionsPerVirtualHost the limit of concurrent connections, or -1 for unlimited
+ * @param maxChannelsPerUser the limit across all of a user's connections, or -1 for unlimited
  */
 public record AmqpSettings(
         int maxMessageBytes,
@@ -28,14 +30,14 @@ public record AmqpSettings(
         int maxConnectionsPerVirtualHost,
         int maxChannelsPerUser) {
     /**
-     * Whose behaviour clients find, and are told of. They look at product and version: Celery sets
-     * its prefetch count for each consumer anew, not for the channel, on anything but RabbitMQ from
-     * 3.3 on. So this moves when the behaviour does, and no setting changes it. What runs here in
-     * truth is the property {@code platform}.
+     * The RabbitMQ version that the plugin emulates and reports. Clients check the product and
+     * version: Celery, for example, sets its prefetch count per consumer instead of per channel on
+     * anything but RabbitMQ 3.3 or later. The value therefore changes only with the behaviour and
+     * is not configurable. The property {@code platform} names the real product.
      */
     public static final String RABBITMQ_VERSION = "4.0.0";
 
-    /** The least that a peer must take (AMQP 0-9-1, 4.2.3). */
+    /** The frame size that every peer must accept (AMQP 0-9-1, 4.2.3). */
     public static final int MIN_FRAME_BYTES = 4096;
 
     /** Reads the settings, refusing values that AMQP cannot express. */
@@ -56,7 +58,14 @@ public record AmqpSettings(
         long value = config.integer(key);
         if (value < least || value > most) {
             throw new IllegalArgumentException(
-                    "protocol-amqp: " + key + " is " + value + ", not " + least + " to " + most);
+                    "protocol-amqp: "
+                            + key
+                            + " is "
+                            + value
+                            + ", but must be in the range "
+                            + least
+                            + " to "
+                            + most);
         }
         return (int) value;
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
 
-/** One consumer of a channel. On the connection's loop. */
+/** One consumer of a channel. Confined to the connection's event loop. */
 public final class ChannelConsumer {
     private final String tag;
     private final String queue;
@@ -25,8 +25,11 @@ public final class ChannelConsumer {
     private int unsettled;
 
     /**
-     * @param tag of the client, or made for it; empty for the one behind basic.get
-     * @param ended told once, when it gets nothing more
+     * Creates a consumer.
+     *
+     * @param tag the client's or a generated consumer tag; empty for the internal consumer of
+     *     basic.get
+     * @param ended called once, when the consumer stops receiving messages
      */
     public ChannelConsumer(
             String tag, String queue, ConsumerTerms terms, ConsumerFlow flow, Runnable ended) {
@@ -46,30 +49,31 @@ public final class ChannelConsumer {
         return queue;
     }
 
-    /** Whether the client acknowledges. */
+    /** Returns true if the client acknowledges deliveries. */
     public boolean settles() {
         return terms.settles();
     }
 
-    /** What it asked for. */
+    /** Returns the options that the client requested. */
     public ConsumerTerms terms() {
         return terms;
     }
 
-    /** What goes through it. */
+    /** Returns the consumer's message counters. */
     public ConsumerFlow flow() {
         return flow;
     }
 
-    /** Whether it is the one behind basic.get. */
+    /** Returns true if this is the internal consumer of basic.get. */
     boolean isTaker() {
         return tag.isEmpty();
     }
 
     /**
-     * How many messages its queue gives it at most.
+     * Returns the prefetch limit to set on the queue.
      *
-     * @param window of its channel; 0: none. More would come back from there again and again
+     * @param window the channel's prefetch limit, or 0 for none; deliveries above it would be
+     *     refused repeatedly
      */
     public int prefetch(int window) {
         if (isTaker()) {
@@ -80,23 +84,23 @@ public final class ChannelConsumer {
         return terms.settles() && window > 0 ? Math.min(window, own) : own;
     }
 
-    /** The queue gave it its end; {@code told} is ours. */
+    /** Stores the queue's consumer handle and the listener that receives its deliveries. */
     public void attach(QueueConsumer attached, QueueListener told) {
         consumer = attached;
         listener = told;
     }
 
-    /** What hears from the queue. */
+    /** Returns the listener that receives the queue's callbacks. */
     public QueueListener listener() {
         return Objects.requireNonNull(listener);
     }
 
-    /** The queue's end. */
+    /** Returns the queue's consumer handle. */
     public QueueConsumer consumer() {
         return Objects.requireNonNull(consumer);
     }
 
-    /** It gets nothing more. */
+    /** Signals that the consumer receives no more messages. */
     void end() {
         Runnable told = ended;
         ended = null;
@@ -106,9 +110,9 @@ public final class ChannelConsumer {
     }
 
     /**
-     * It had no room for a message: the queue waits to be told.
+     * Records that a delivery was refused for lack of capacity, so the queue must be resumed.
      *
-     * @return false if it did already
+     * @return false if the consumer was already waiting
      */
     boolean refused() {
         boolean first = !waiting;
@@ -116,7 +120,7 @@ public final class ChannelConsumer {
         return first;
     }
 
-    /** There may be room now. */
+    /** Resumes deliveries if the consumer was waiting for capacity. */
     void resume() {
         if (waiting) {
             waiting = false;
@@ -133,7 +137,7 @@ public final class ChannelConsumer {
         lastDelivery = deliveryTag;
     }
 
-    /** A message was delivered that is to be settled, or one was. */
+    /** Adjusts the number of unsettled deliveries. */
     void count(int change) {
         unsettled += change;
     }
@@ -143,12 +147,12 @@ public final class ChannelConsumer {
         return unsettled;
     }
 
-    /** Whether the client has settled all that it got. */
+    /** Returns true if the client has settled all deliveries of this consumer. */
     boolean isSettled() {
         return unsettled == 0;
     }
 
-    /** Notes an acknowledgement of many, and says whether it is the first of them. */
+    /** Adds a delivery to a multiple acknowledgement, and returns true if it is the first. */
     boolean gather(long queueTag) {
         flow.acknowledge();
         boolean first = settledUpTo < 0;
@@ -156,7 +160,7 @@ public final class ChannelConsumer {
         return first;
     }
 
-    /** Acknowledges what was gathered. */
+    /** Acknowledges the gathered deliveries. */
     void acknowledgeGathered() {
         consumer().acknowledgeUpTo(settledUpTo);
         settledUpTo = -1;

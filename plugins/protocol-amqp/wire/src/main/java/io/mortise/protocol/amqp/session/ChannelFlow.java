@@ -9,13 +9,14 @@ import io.mortise.protocol.amqp.traffic.Traffic;
 import java.util.function.Consumer;
 
 /**
- * Counts of one channel since it was opened. What came in is passed on to the plugin's counts at
- * the end of turns, so that a message costs no more than an addition. On the connection's loop.
+ * The message counters of one channel since it was opened. Counts of incoming messages are added to
+ * the plugin's totals at the end of an event loop iteration, so each message costs only an
+ * addition. Confined to the connection's event loop.
  */
 public final class ChannelFlow {
     private static final Step[] STEPS = Step.values();
 
-    /** Steps of messages that come in are the first ones. */
+    /** The number of steps for incoming messages, which come first in the enum. */
     private static final int INCOMING = Step.RETURNED.ordinal() + 1;
 
     private final ConnectionLoop loop;
@@ -30,7 +31,7 @@ public final class ChannelFlow {
         this.loop = loop;
     }
 
-    /** A message came in. */
+    /** Counts a published message. */
     public void published(int payloadBytes, boolean toConfirm) {
         sizes[Sizes.classOf(payloadBytes)]++;
         bytes += payloadBytes;
@@ -40,7 +41,7 @@ public final class ChannelFlow {
         }
     }
 
-    /** Something became of messages that came in. */
+    /** Counts an event of incoming messages. */
     public void count(Step step, long messages) {
         counts[step.ordinal()] += messages;
         if (!waits) {
@@ -49,7 +50,7 @@ public final class ChannelFlow {
         }
     }
 
-    /** Something became of messages that went out; the consumer passes that on. */
+    /** Counts an event of outgoing messages. The consumer updates the plugin's totals. */
     void add(Step step, long messages) {
         counts[step.ordinal()] += messages;
     }

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** What a connection's client does, as the broker's administration shows it. On its loop. */
+/**
+ * Describes a client's activity for the broker's administration API. Runs on the connection's event
+ * loop.
+ */
 public final class ClientActivity {
     private ClientActivity() {}
 
-    /** Its consumers, and what it has not acknowledged, be it of these or of basic.get. */
+    /** Describes the connection's consumers and unacknowledged deliveries, including basic.get. */
     public static Activity of(ClientConnection connection) {
         List<Source> consumers = new ArrayList<>();
         int unacknowledged = 0;

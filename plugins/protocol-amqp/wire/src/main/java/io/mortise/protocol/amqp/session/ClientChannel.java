@@ -19,15 +19,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One channel of a connection. On its loop. */
+/** The state of one AMQP channel. Confined to the connection's event loop. */
 public final class ClientChannel {
-    /** Deliveries that a channel may have unacknowledged, whatever its prefetch counts are. */
+    /** The maximum number of unacknowledged deliveries per channel, regardless of prefetch. */
     static final int MAX_UNSETTLED = 1_000_000;
 
     /** Includes cancelled consumers that still have unacknowledged deliveries. */
     static final int MAX_CONSUMERS = 10_000;
 
-    /** The queues for which a channel keeps the consumer behind basic.get. */
+    /**
+     * The maximum number of queues for which a channel caches the internal consumer of basic.get.
+     */
     private static final int MAX_TAKERS = 1_000;
 
     /**
@@ -59,12 +61,12 @@ public final class ClientChannel {
     private int channelPrefetch;
     private long nextDeliveryTag = 1;
 
-    /** How far a channel is. */
+    /** The lifecycle states of a channel. */
     public enum State {
         /** No channel.open yet. */
         NEW,
         OPEN,
-        /** Said goodbye: waits for the other side's. */
+        /** Has sent channel.close and waits for close-ok. */
         CLOSING,
         CLOSED
     }
@@ -94,10 +96,10 @@ public final class ClientChannel {
     }
 
     /**
-     * channel.open came.
+     * Handles channel.open.
      *
-     * @throws AmqpException NOT_ALLOWED: the user has as many channels as it may; RESOURCE_ERROR:
-     *     the broker is short of memory
+     * @throws AmqpException NOT_ALLOWED if the user has reached its channel limit; RESOURCE_ERROR
+     *     if the broker is short of memory
      */
     public void open() {
         if (connection.channelCount() > ALWAYS_ADMITTED) {
@@ -108,17 +110,17 @@ public final class ClientChannel {
         state = State.OPEN;
     }
 
-    /** What went through it. */
+    /** Returns the channel's message counters. */
     public ChannelFlow flow() {
         return flow;
     }
 
-    /** The message that is on its way in. */
+    /** Returns the message that is being received. */
     public Content content() {
         return content;
     }
 
-    /** The memory of that message. */
+    /** Returns the memory of the message that is being received. */
     public IncomingMemory incoming() {
         return incoming;
     }
@@ -127,29 +129,29 @@ public final class ClientChannel {
         return confirms;
     }
 
-    /** What waits for tx.commit; null if the channel has no transactions. */
+    /** Returns the work that awaits tx.commit, or null if the channel is not transactional. */
     public @Nullable Transaction transaction() {
         return transaction;
     }
 
-    /** tx.select: from now on everything waits for tx.commit. */
+    /** Handles tx.select. Later publishes and settlements wait for tx.commit. */
     public void selectTransactions() {
         if (transaction == null) {
             transaction = new Transaction(unsettled);
         }
     }
 
-    /** What a reply goes to that is sent to {@code amq.rabbitmq.reply-to}; empty if nothing. */
+    /** Returns the queue that {@code amq.rabbitmq.reply-to} stands for, or an empty string. */
     public String replyQueue() {
         return replyQueue;
     }
 
-    /** A consumer waits for replies. */
+    /** Sets the queue of the channel's direct reply-to consumer. */
     public void repliesTo(String queue) {
         replyQueue = queue;
     }
 
-    /** What the client has and did not settle. */
+    /** Returns the deliveries that the client has not settled. */
     public Unsettled unsettled() {
         return unsettled;
     }
@@ -159,34 +161,37 @@ public final class ClientChannel {
         connection.frames().method(number, method);
     }
 
-    /** The queue that an empty name means: the last one declared here; empty if there is none. */
+    /**
+     * Returns the last queue declared on this channel, to which an empty name refers; empty if
+     * none.
+     */
     public String lastQueue() {
         return lastQueue;
     }
 
-    /** A queue was declared here. */
+    /** Records the last queue declared on this channel. */
     public void declared(String queue) {
         lastQueue = queue;
     }
 
     // Consumers
 
-    /** How many deliveries a new consumer may have unsettled; 0 for any number. */
+    /** Returns the prefetch limit for new consumers, or 0 for unlimited. */
     public int consumerPrefetch() {
         return consumerPrefetch;
     }
 
-    /** basic.qos for consumers that follow. */
+    /** Sets the prefetch limit for new consumers (basic.qos). */
     public void consumerPrefetch(int messages) {
         consumerPrefetch = messages;
     }
 
-    /** Of the whole channel; 0 for any number. */
+    /** Returns the prefetch limit of the whole channel, or 0 for unlimited. */
     public int channelPrefetch() {
         return channelPrefetch;
     }
 
-    /** basic.qos for the whole channel; 0 for any number. */
+    /** Sets the prefetch limit of the whole channel (global basic.qos); 0 means unlimited. */
     public void channelPrefetch(int messages) {
         channelPrefetch = messages;
         consumers.values().forEach(it -> it.consumer().prefetch(it.prefetch(messages)));
@@ -241,7 +246,7 @@ public final class ClientChannel {
         consumers.put(consumer.tag(), consumer);
     }
 
-    /** The consumer gets nothing more; what it has can still be settled. */
+    /** Stops deliveries to a consumer. Its outstanding deliveries can still be settled. */
     public void cancelled(ChannelConsumer consumer) {
         if (consumers.remove(consumer.tag()) != null) {
             cancelled.add(consumer);
@@ -254,7 +259,7 @@ public final class ClientChannel {
         }
     }
 
-    /** The consumer's queue is gone, and with it whatever it had. */
+    /** Removes a consumer whose queue was deleted, and discards its unsettled deliveries. */
     public void gone(ChannelConsumer consumer) {
         consumers.remove(consumer.tag(), consumer);
         takers.remove(consumer.queue(), consumer);
@@ -264,12 +269,14 @@ public final class ClientChannel {
         consumer.end();
     }
 
-    /** What basic.get takes messages with, or null before the first from that queue. */
+    /** Returns the internal consumer of basic.get for a queue, or null if there is none. */
     public @Nullable ChannelConsumer taker(String queue) {
         return takers.get(queue);
     }
 
-    /** Keeps what basic.get takes messages with; one that settled otherwise is let go. */
+    /**
+     * Caches an internal consumer of basic.get, and retires one with another acknowledgement mode.
+     */
     public void addTaker(ChannelConsumer taker) {
         ChannelConsumer before = takers.put(taker.queue(), taker);
         if (takers.size() > MAX_TAKERS) {
@@ -284,22 +291,22 @@ public final class ClientChannel {
     // Deliveries
 
     /**
-     * Whether consumers may be sent another message. Those that need not settle fill no window, but
-     * wait behind a full one like the others.
+     * Returns true if the prefetch window has room for another delivery. Consumers with automatic
+     * acknowledgement do not fill the window, but also wait when it is full.
      */
     public boolean hasRoom() {
         int pushed = unsettled.pushed() + (transaction == null ? 0 : transaction.pushed());
         return pushed < (channelPrefetch == 0 ? MAX_UNSETTLED : channelPrefetch);
     }
 
-    /** A consumer has no room for a message that its queue offers. */
+    /** Records that a consumer had no capacity for a message that its queue offered. */
     public void refused(ChannelConsumer consumer) {
         if (consumer.refused()) {
             waiting.add(consumer);
         }
     }
 
-    /** Numbers a delivery, and remembers it until it is settled. */
+    /** Assigns a delivery tag, and tracks the delivery until it is settled. */
     public long deliver(ChannelConsumer consumer, long queueTag) {
         long tag = nextDeliveryTag++;
         consumer.delivered(tag);
@@ -310,10 +317,10 @@ public final class ClientChannel {
     }
 
     /**
-     * Acknowledges every delivery up to that tag, with one call for each consumer.
+     * Acknowledges every delivery up to a tag, with one call for each consumer.
      *
      * @param tag 0 for all
-     * @return false if there is none of that tag
+     * @return false if the tag is unknown
      */
     public boolean acknowledgeUpTo(long tag) {
         List<ChannelConsumer> touched = new ArrayList<>(2);
@@ -333,14 +340,16 @@ public final class ClientChannel {
     }
 
     /**
-     * Something is about to be settled, and there will be room behind this call. Whoever waits for
-     * it hears first, or the consumer that settles would get every message.
+     * Called before a settlement frees capacity. Waiting consumers are resumed first; otherwise the
+     * settling consumer would get every message.
      */
     public void settling() {
         resumeWaiting();
     }
 
-    /** Something was settled: there may be room, and consumers that have nothing left end. */
+    /**
+     * Called after a settlement. Closes fully settled cancelled consumers and resumes waiting ones.
+     */
     public void settled() {
         if (!cancelled.isEmpty()) {
             for (ChannelConsumer consumer : List.copyOf(cancelled)) {
@@ -353,14 +362,14 @@ public final class ClientChannel {
         resumeConsumers();
     }
 
-    /** There may be room again, in the window or on the connection. */
+    /** Resumes waiting consumers if the prefetch window has room. */
     public void resumeConsumers() {
         if (hasRoom()) {
             resumeWaiting();
         }
     }
 
-    /** In turn: first who got nothing for longest. */
+    /** Resumes waiting consumers, starting with the one whose last delivery is oldest. */
     private void resumeWaiting() {
         if (waiting.isEmpty()) {
             return;
@@ -371,7 +380,7 @@ public final class ClientChannel {
         all.forEach(ChannelConsumer::resume);
     }
 
-    /** Answers what is published for good. */
+    /** Sends the confirms for completed publishes. */
     void confirm() {
         if (isOpen()) {
             int confirmed = confirms.flush(connection.frames());
@@ -381,7 +390,7 @@ public final class ClientChannel {
         }
     }
 
-    // The end
+    // Closing
 
     /** Sends channel.close and waits for its answer. */
     public void close(AmqpException why, @Nullable Method cause) {
@@ -391,7 +400,7 @@ public final class ClientChannel {
         state = State.CLOSING;
     }
 
-    /** Both sides have said goodbye. */
+    /** Finishes closing the channel and frees its number. */
     public void closed() {
         release();
         if (seat != null) {
@@ -403,7 +412,7 @@ public final class ClientChannel {
         connection.forget(this);
     }
 
-    /** Lets go of everything: what was not settled goes back to its queues. */
+    /** Releases all resources. Unsettled deliveries are requeued. */
     public void release() {
         content.release();
         incoming.release();

@@ -29,17 +29,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** State of one client's connection. On its loop. */
+/** The state of one client connection. Confined to its event loop. */
 public final class ClientConnection extends OpenConnection {
-    /** Nothing more is read until what a method asked for is done. */
+    /** The pause reason while a method's asynchronous work is running. */
     public static final int WORKING = 1;
 
-    /** Nothing more is read until there is memory for a message. */
+    /** The pause reason while a message waits for memory. */
     static final int RESERVING = 8;
 
     private static final int CLOSE_SECONDS = 10;
 
-    /** Time to read why, for a client whose own answer cannot be read any more. */
+    /** The seconds that a client has to read the close reason if its reply cannot be decoded. */
     private static final int LOST_SECONDS = 2;
 
     private final ConnectionLoop loop;
@@ -73,12 +73,12 @@ public final class ClientConnection extends OpenConnection {
     private long reads;
     private int patienceSeconds = CLOSE_SECONDS;
 
-    /** What the connection's handler hears. */
+    /** Callbacks to the connection's handler. */
     public interface Events {
-        /** Reading goes on: what was kept is to be looked at. */
+        /** Called when reading resumes, to process the buffered bytes. */
         void readable();
 
-        /** The connection has ended, or is about to: everything that it holds is to be let go. */
+        /** Called when the connection has ended or is closing, to release its resources. */
         void ended();
     }
 
@@ -98,22 +98,22 @@ public final class ClientConnection extends OpenConnection {
         loop.wheel().schedule(this, loop.wheel().now() + ConnectionLoop.TICKS_PER_SECOND);
     }
 
-    /** How far a connection is. */
+    /** The lifecycle states of a connection. */
     public enum State {
         /** No protocol header yet. */
         HEADER,
         /** Waits for connection.start-ok. */
         STARTING,
-        /** Credentials are being judged. */
+        /** The credentials are being verified. */
         AUTHENTICATING,
         /** Waits for connection.tune-ok. */
         TUNING,
-        /** Waits for connection.open, or for what it needs. */
+        /** Waits for connection.open, or for the broker to become ready. */
         OPENING,
         OPEN,
-        /** Said goodbye: waits for the other side's. */
+        /** Has sent connection.close and waits for close-ok. */
         CLOSING,
-        /** Ended; bytes that still come are thrown away. */
+        /** Closed. Further bytes are discarded. */
         CLOSED
     }
 
@@ -134,17 +134,17 @@ public final class ClientConnection extends OpenConnection {
         return state == State.OPEN;
     }
 
-    /** Whether frames are to be looked at now. */
+    /** Returns true if frames may be processed now. */
     public boolean accepts() {
         return state != State.CLOSED && !isPausedFor(WORKING | RESERVING);
     }
 
-    /** Whether it may publish. */
+    /** Returns the gate that applies backpressure to publishing. */
     public PublishGate gate() {
         return gate;
     }
 
-    /** Its share of the broker's memory budget. */
+    /** Returns the connection's share of the broker's memory budget. */
     public ConnectionMemory memory() {
         return memory;
     }
@@ -154,52 +154,54 @@ public final class ClientConnection extends OpenConnection {
         return connection().remote();
     }
 
-    /** Whether the client has not left. Any thread. */
+    /** Returns true if the socket is still connected. Thread-safe. */
     public boolean isConnected() {
         return connection().channel().isActive();
     }
 
-    /** The peer's address, as rules name it. */
+    /** Returns the peer's address as used in access rules. */
     public String host() {
         return host;
     }
 
-    /** Whether the bytes come over TLS. */
+    /** Returns true if the connection uses TLS. */
     public boolean isEncrypted() {
         return connection().encrypted();
     }
 
-    /** What the client showed over TLS, or null. */
+    /** Returns the client's TLS certificate, or null. */
     public @Nullable X509Certificate certificate() {
         return connection().certificate();
     }
 
-    /** Whether the client says that it understands it. */
+    /** Returns true if the client announced the capability. */
     public boolean isCapableOf(String capability) {
         return capabilities.contains(capability);
     }
 
-    /** What the client tells of itself. */
+    /** Returns the client properties from connection.start-ok. */
     public FieldTable properties() {
         return properties;
     }
 
-    /** How the client showed who it is. */
+    /** Returns the SASL mechanism that the client used. */
     public String mechanism() {
         return mechanism;
     }
 
-    /** When it came, in milliseconds since 1970. */
+    /** Returns the connection time in milliseconds since the epoch. */
     public long connectedAtMillis() {
         return connectedAtMillis;
     }
 
-    /** RabbitMQ's name for it: {@code 127.0.0.1:50000 -> 127.0.0.1:5672}. */
+    /**
+     * Returns the connection name in RabbitMQ's format: {@code 127.0.0.1:50000 -> 127.0.0.1:5672}.
+     */
     public String name() {
         return text(remote()) + " -> " + text(local());
     }
 
-    /** The client as spans name it, once it is open. */
+    /** Returns the client's identity for tracing spans. The connection must be open. */
     public Tracing.Peer peer() {
         return new Tracing.Peer("amqp", principal().tenant(), name(), host());
     }
@@ -216,17 +218,17 @@ public final class ClientConnection extends OpenConnection {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }
 
-    /** Whether the bytes come over TLS. */
+    /** Returns true if the connection uses TLS. */
     public boolean encrypted() {
         return connection().encrypted();
     }
 
-    /** Who logged in. */
+    /** Returns the principal that logged in. */
     public Principal login() {
         return Objects.requireNonNull(login);
     }
 
-    /** Who the client acts for, once it is known: in another virtual host than the user's, too. */
+    /** Returns the principal that the client acts as, whose tenant may differ from the login's. */
     public Principal principal() {
         return Objects.requireNonNull(principal);
     }
@@ -241,36 +243,36 @@ public final class ClientConnection extends OpenConnection {
         return virtualHost;
     }
 
-    /** What takes its messages, while open. */
+    /** Returns the connection's publisher. The connection must be open. */
     public Publisher publisher() {
         return Objects.requireNonNull(publisher);
     }
 
-    /** Its messages on their way into the log. */
+    /** Returns the client's work that is not yet visible in the queues. */
     public UnderWay underWay() {
         return underWay;
     }
 
     // The handshake
 
-    /** The header was good. */
+    /** Records that the protocol header was accepted. */
     public void starting() {
         state = State.STARTING;
     }
 
-    /** connection.start-ok said who the client is. */
+    /** Stores the client properties and mechanism from connection.start-ok. */
     public void introduced(FieldTable clientProperties, String saslMechanism) {
         properties = clientProperties;
         mechanism = saslMechanism;
     }
 
-    /** connection.start-ok came. */
+    /** Records that authentication has started after connection.start-ok. */
     public void authenticating(Set<String> clientCapabilities) {
         state = State.AUTHENTICATING;
         capabilities = clientCapabilities;
     }
 
-    /** The authenticators know who the client is. */
+    /** Records a successful authentication. */
     public void authenticated(String loginName, Admission admission) {
         state = State.TUNING;
         userName = loginName;
@@ -283,7 +285,7 @@ public final class ClientConnection extends OpenConnection {
         connection().established();
     }
 
-    /** The login holds for as long as this says. */
+    /** Sets the login's expiry from the admission. */
     public void renewed(Admission admission) {
         admit(admission, this::expired);
     }
@@ -293,7 +295,7 @@ public final class ClientConnection extends OpenConnection {
         close(new AmqpException(ReplyCode.NOT_ALLOWED, text), null);
     }
 
-    /** connection.tune-ok came. */
+    /** Applies the values from connection.tune-ok. */
     public void tuned(int channelMax, int frameMax, int heartbeat) {
         state = State.OPENING;
         maxChannels = channelMax;
@@ -302,12 +304,12 @@ public final class ClientConnection extends OpenConnection {
         frames.limit(frameMax);
     }
 
-    /** What counts it; closed with it. */
+    /** Stores the registration that counts this connection against its limits until it closes. */
     public void counted(Registration counted) {
         seat = counted;
     }
 
-    /** The client is known so in the virtual host that it asked for. */
+    /** Sets the principal that the client acts as in the requested virtual host. */
     public void entered(Principal known) {
         principal = known;
     }
@@ -320,12 +322,12 @@ public final class ClientConnection extends OpenConnection {
         publisher = messages;
     }
 
-    /** Channels that it may open. */
+    /** Returns the negotiated maximum number of channels. */
     public int maxChannels() {
         return maxChannels;
     }
 
-    /** What was agreed; 0: none. */
+    /** Returns the negotiated heartbeat interval, or 0 if heartbeats are disabled. */
     public int heartbeatSeconds() {
         return heartbeatSeconds;
     }
@@ -337,7 +339,7 @@ public final class ClientConnection extends OpenConnection {
 
     // Channels
 
-    /** The channel of that number, made for its first frame. */
+    /** Returns the channel with that number, creating it for its first frame. */
     public ClientChannel channel(int number) {
         ClientChannel channel = channels.get(number);
         if (channel == null) {
@@ -365,7 +367,7 @@ public final class ClientConnection extends OpenConnection {
         return List.copyOf(channels.values());
     }
 
-    /** The channel is closed on both sides: its number may be used again. */
+    /** Removes a closed channel, so that its number can be reused. */
     public void forget(ClientChannel channel) {
         channels.remove(channel.number());
     }
@@ -373,9 +375,9 @@ public final class ClientConnection extends OpenConnection {
     // Reading
 
     /**
-     * What was {@linkplain #WORKING waited for} is done.
+     * Resumes reading after {@linkplain #WORKING asynchronous work} has completed.
      *
-     * @param next what is to be done before anything else is read; may wait again
+     * @param next runs before anything else is read, and may pause reading again
      */
     public void goOn(Runnable next) {
         dropPause(WORKING);
@@ -396,7 +398,7 @@ public final class ClientConnection extends OpenConnection {
         }
     }
 
-    /** Something came. */
+    /** Records that bytes were received. */
     public void touch(int bytes) {
         receivedBytes += bytes;
         loop.countReceived(bytes);
@@ -404,26 +406,26 @@ public final class ClientConnection extends OpenConnection {
         secondsSinceRead = 0;
     }
 
-    /** Bytes that came. */
+    /** Returns the total number of bytes received. */
     public long receivedBytes() {
         return receivedBytes;
     }
 
-    /** How often something came. */
+    /** Returns the number of socket reads. */
     public long reads() {
         return reads;
     }
 
-    /** Whether it publishes more than the broker takes now, or is not read from for that. */
+    /** Returns true if reading is paused by publish backpressure or a wait for memory. */
     public boolean isHeldBack() {
         return isPausedFor(PUBLISHING | RESERVING);
     }
 
-    // The end
+    // Closing
 
-    /** Writes the answer to a header that is not ours, and closes. */
+    /** Answers an unsupported protocol header with the supported one, and closes the connection. */
     public void refuseHeader(byte[] header) {
-        closing("it speaks another protocol");
+        closing("the client sent an unsupported protocol header");
         frames.bytes(header);
         finish();
     }
@@ -443,19 +445,19 @@ public final class ClientConnection extends OpenConnection {
         unpause(WORKING | RESERVING);
     }
 
-    /** What the client sends from now on cannot be told from garbage: it has little time left. */
+    /** Shortens the close timeout, because further input can no longer be split into frames. */
     public void outOfStep() {
         patienceSeconds = LOST_SECONDS;
     }
 
-    /** Answers connection.close and closes the socket behind it. */
+    /** Answers connection.close and then closes the socket. */
     public void closedByPeer() {
-        closing("connection.close came");
+        closing("the client sent connection.close");
         frames.method(0, new ConnectionCloseOk());
         finish();
     }
 
-    /** Closes the socket behind what is written already. */
+    /** Closes the socket after the pending writes. */
     public void finish() {
         if (state == State.CLOSED) {
             return;
@@ -468,14 +470,14 @@ public final class ClientConnection extends OpenConnection {
         outbox().finish();
     }
 
-    /** Something failed that should not: the pipeline hears of it. */
+    /** Reports an unexpected failure to the Netty pipeline. */
     public void broken(Throwable failure) {
         connection().channel().pipeline().fireExceptionCaught(failure);
     }
 
-    /** The socket is closed. */
+    /** Releases the connection's state after its socket has closed. */
     public void closed() {
-        closing("the socket ended without connection.close");
+        closing("the socket was closed without connection.close");
         if (state != State.CLOSED && state != State.CLOSING) {
             state = State.CLOSED;
             events.ended();
@@ -493,12 +495,12 @@ public final class ClientConnection extends OpenConnection {
     @Override
     protected void revoke(Set<Principal> principals) {
         if (login != null && principals.contains(login)) {
-            String text = "user '" + userName + "' was removed or has another password";
+            String text = "user '" + userName + "' was deleted or its password was changed";
             close(new AmqpException(ReplyCode.CONNECTION_FORCED, text), null);
         }
     }
 
-    /** Publishes nothing more, and gives up its place among the user's connections. */
+    /** Closes the publisher and releases the connection's count against the connection limits. */
     public void leave() {
         if (publisher != null) {
             publisher.close();
@@ -510,7 +512,7 @@ public final class ClientConnection extends OpenConnection {
         }
     }
 
-    /** A channel has messages to confirm. */
+    /** Schedules a channel's confirms for the end of the event loop iteration. */
     void confirmLater(ClientChannel channel) {
         confirming.add(channel);
         endTurnLater();
@@ -533,7 +535,7 @@ public final class ClientConnection extends OpenConnection {
         return now + ConnectionLoop.TICKS_PER_SECOND;
     }
 
-    /** A second went by. */
+    /** Checks timeouts and sends heartbeats. Called once a second. */
     private void tick() {
         secondsSinceRead++;
         secondsSinceWrite++;
@@ -556,8 +558,8 @@ public final class ClientConnection extends OpenConnection {
         }
         if (!isPaused() && secondsSinceRead > 2 * heartbeatSeconds) {
             loop.counters().heartbeatTimeouts().add(1);
-            closing("nothing came for two heartbeats of " + heartbeatSeconds + " s");
-            connection().channel().close(); // as RabbitMQ: nobody listens there any more
+            closing("no data received for two heartbeat intervals of " + heartbeatSeconds + " s");
+            connection().channel().close(); // like RabbitMQ, send no close to a dead peer
         }
     }
 

@@ -8,8 +8,9 @@ import io.mortise.protocol.amqp.codec.method.BasicNack;
 import java.util.BitSet;
 
 /**
- * Publisher confirms of one channel (RabbitMQ's extension): messages are numbered from 1, and
- * answered in that order, as many at once as are done. On the connection's loop.
+ * The publisher confirms of one channel (a RabbitMQ extension). Messages are numbered from 1 and
+ * confirmed in that order, with one frame for consecutive completed messages. Confined to the
+ * connection's event loop.
  */
 public final class Confirms {
     private final int channel;
@@ -21,14 +22,16 @@ public final class Confirms {
     private long lowest = 1;
 
     /**
-     * @param changed told when there is something to answer at the turn's end
+     * Creates the confirm state of a channel.
+     *
+     * @param changed called when there are confirms to send at the end of the event loop iteration
      */
     Confirms(int channel, Runnable changed) {
         this.channel = channel;
         this.changed = changed;
     }
 
-    /** confirm.select: what is published from now on is answered. */
+    /** Enables confirms for later publishes (confirm.select). */
     public void select() {
         selected = true;
     }
@@ -37,17 +40,17 @@ public final class Confirms {
         return selected;
     }
 
-    /** Numbers the message that came now. */
+    /** Assigns the next sequence number to a published message. */
     public long number() {
         return next++;
     }
 
-    /** How many came that are not answered yet. */
+    /** Returns the number of unconfirmed messages. */
     public int unanswered() {
         return (int) (next - lowest);
     }
 
-    /** The message of that number is safe, or was refused. */
+    /** Records that the message with that number is durable or was refused. */
     public void complete(long number, boolean safe) {
         int index = Math.toIntExact(number - lowest);
         done.set(index);
@@ -58,9 +61,9 @@ public final class Confirms {
     }
 
     /**
-     * Answers what is done, up to the first message that is not.
+     * Sends basic.ack or basic.nack for completed messages, up to the first incomplete one.
      *
-     * @return how many of them are safe
+     * @return the number of positively confirmed messages
      */
     int flush(FrameWriter frames) {
         int end = done.nextClearBit(0);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the connections of one event loop share. On that loop. */
+/** The state that the connections of one event loop share. Confined to that event loop. */
 public final class ConnectionLoop extends EventLoopConnections<ClientConnection> {
     private final Counters counters;
     private final Usage usage;
@@ -33,7 +33,7 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
         this.traffic = traffic;
     }
 
-    /** Decodes for every connection of the loop. */
+    /** Returns the decoder that all connections of the event loop share. */
     public PayloadDecoder decoder() {
         return decoder;
     }
@@ -43,17 +43,22 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
         return counters;
     }
 
-    /** What users and virtual hosts have, on all loops. */
+    /**
+     * Returns the connection and channel counts of users and virtual hosts, across all event loops.
+     */
     public Usage usage() {
         return usage;
     }
 
-    /** What goes through the plugin, as of the last turn's end. */
+    /** Returns the plugin's traffic statistics, as of the end of the last event loop iteration. */
     public Traffic traffic() {
         return traffic;
     }
 
-    /** Has counts passed on when the turn ends, or a second later where nothing is written. */
+    /**
+     * Schedules a statistics update for the end of the iteration, or a second later if nothing is
+     * written.
+     */
     void passOnLater(Consumer<Traffic> counts) {
         counted.add(counts);
     }
@@ -63,22 +68,22 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
         return clock;
     }
 
-    /** Counts a message taken. */
+    /** Counts a published message. */
     public void countPublish() {
         publishes++;
     }
 
-    /** Counts a message written. */
+    /** Counts a delivered message. */
     public void countDelivery() {
         deliveries++;
     }
 
-    /** Whether a disk that messages go to is nearly full. */
+    /** Returns true if a disk that stores messages is nearly full. */
     boolean isLowOnDisk() {
         return lowOnDisk;
     }
 
-    /** See {@link #isLowOnDisk}. */
+    /** Sets {@link #isLowOnDisk}, and unblocks publishers when the shortage ends. */
     public void lowOnDisk(boolean low) {
         boolean over = lowOnDisk && !low;
         lowOnDisk = low;

@@ -23,7 +23,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
     /** The bytes of small messages that a connection may hold without a reservation. */
     private static final int ALLOWANCE_BYTES = 512 * 1024;
 
-    /** While others wait, a connection that holds memory must transfer this much in a period. */
+    /** The bytes that a connection holding memory must transfer per period while others wait. */
     private static final int MIN_PROGRESS_BYTES = 1 << 20;
 
     private static final int PERIOD_SECONDS = 30;
@@ -69,7 +69,7 @@ public final class ConnectionMemory implements Overdraft.Borrower {
             openClaims += open ? 1 : 0;
         }
 
-        /** The message is on its way into the log, and ends without further frames. */
+        /** Marks the message as published, so that the claim ends without further frames. */
         void published() {
             openClaims -= open ? 1 : 0;
             open = false;

@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Counts what one consumer gets and acknowledges, and passes it on at the end of turns: to its
- * channel, its queue, and the plugin. On the connection's loop.
+ * Counts the deliveries and acknowledgements of one consumer, and adds them to the counters of its
+ * channel, its queue and the plugin at the end of an event loop iteration. Confined to the
+ * connection's event loop.
  */
 public final class ConsumerFlow {
     private final ClientChannel channel;
@@ -25,8 +26,10 @@ public final class ConsumerFlow {
     private int acknowledged;
 
     /**
-     * @param ofQueue the counts of its queue, asked for when there is something to count
-     * @param delivery what it counts as when it gets a message
+     * Creates the counters of one consumer.
+     *
+     * @param ofQueue supplies the queue's counters when there is something to add
+     * @param delivery the step as which each delivery is counted
      */
     public ConsumerFlow(
             ClientChannel channel, QueueType type, Supplier<Flow> ofQueue, Step delivery) {
@@ -36,14 +39,14 @@ public final class ConsumerFlow {
         this.delivery = delivery;
     }
 
-    /** It was sent a message. */
+    /** Counts a delivery. */
     public void deliver(boolean again) {
         passOnLater();
         delivered++;
         redelivered += again ? 1 : 0;
     }
 
-    /** It has acknowledged a message. */
+    /** Counts an acknowledgement. */
     public void acknowledge() {
         passOnLater();
         acknowledged++;
@@ -64,7 +67,7 @@ public final class ConsumerFlow {
         acknowledged = 0;
     }
 
-    /** It asked for a message, and there was none. */
+    /** Counts a basic.get that found the queue empty. */
     public void findEmpty() {
         add(channel.connection().loop().traffic(), Step.FOUND_EMPTY, 1);
     }

@@ -5,12 +5,12 @@ package io.mortise.protocol.amqp.session;
 import io.mortise.protocol.amqp.codec.FieldTable;
 
 /**
- * What a consumer asked for.
+ * The options that a consumer requested.
  *
- * @param settles whether the client acknowledges
- * @param prefetch how many messages it may have unsettled; 0: any number
- * @param exclusive whether it is the only one
- * @param timeoutMillis to acknowledge within, whatever the queue says; -1: as the queue says
+ * @param settles whether the client acknowledges deliveries
+ * @param prefetch the maximum number of unsettled deliveries, or 0 for unlimited
+ * @param exclusive whether it must be the queue's only consumer
+ * @param timeoutMillis the acknowledgement timeout, or -1 to use the queue's
  */
 public record ConsumerTerms(
         boolean settles,
@@ -18,7 +18,7 @@ public record ConsumerTerms(
         boolean exclusive,
         long timeoutMillis,
         FieldTable arguments) {
-    /** Of one that takes messages one by one. */
+    /** Returns the options of the internal consumer of basic.get. */
     public static ConsumerTerms taking(boolean settles) {
         return new ConsumerTerms(settles, 0, false, -1, FieldTable.EMPTY);
     }

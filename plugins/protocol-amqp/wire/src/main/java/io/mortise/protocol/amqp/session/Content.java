@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 
 /**
- * A message that comes in several frames (AMQP 0-9-1, 4.2.6). A body of one frame stays where it
- * arrived. A longer one grows with what arrives, and gets its whole announced size only after the
- * first megabyte. On the connection's loop.
+ * Assembles a message from its frames (AMQP 0-9-1, 4.2.6). A single-frame body is not copied. The
+ * buffer of a longer body grows as data arrives, and is expanded to the announced size only after
+ * the first megabyte. Confined to the connection's event loop.
  */
 public final class Content {
     private static final int BASIC = 60;
@@ -30,12 +30,12 @@ public final class Content {
     private @Nullable ByteBuf body;
     private long missing;
 
-    /** Whether a content header or a body is due. */
+    /** Returns true if a content header or body frame is expected. */
     public boolean isDue() {
         return method != null;
     }
 
-    /** The method that it belongs to, while one is due. */
+    /** Returns the basic.publish of the message that is being received. */
     public BasicPublish method() {
         return Objects.requireNonNull(method);
     }
@@ -44,14 +44,14 @@ public final class Content {
         return Objects.requireNonNull(header).properties();
     }
 
-    /** A method came that has content. */
+    /** Starts a new message after basic.publish. */
     public void begin(BasicPublish publish) {
         method = publish;
         header = null;
     }
 
     /**
-     * Refuses a frame that does not come in its place.
+     * Checks that a frame of this type is expected next.
      *
      * @throws AmqpException UNEXPECTED_FRAME
      */
@@ -67,9 +67,9 @@ public final class Content {
     }
 
     /**
-     * The header came.
+     * Accepts the content header.
      *
-     * @return whether that is all, since the body is empty
+     * @return true if the message is complete because its body is empty
      */
     public boolean header(ContentHeader came, long maxBytes) {
         if (came.classId() != BASIC) {
@@ -92,10 +92,10 @@ public final class Content {
     }
 
     /**
-     * A part of the body came.
+     * Accepts a body frame.
      *
      * @param part borrowed
-     * @return whether that is all
+     * @return true if the message is complete
      */
     public boolean body(ByteBuf part, ByteBufAllocator allocator) {
         int length = part.readableBytes();
@@ -117,7 +117,7 @@ public final class Content {
         return missing == 0;
     }
 
-    /** The whole body, which is the caller's to release; the next method may come. */
+    /** Returns the body, which the caller must release, and resets for the next method. */
     public ByteBuf take() {
         ByteBuf whole = body == null ? Unpooled.EMPTY_BUFFER : body;
         body = null;
@@ -125,7 +125,7 @@ public final class Content {
         return whole;
     }
 
-    /** Throws away what has come. */
+    /** Discards the partially received message. */
     public void release() {
         take().release();
     }

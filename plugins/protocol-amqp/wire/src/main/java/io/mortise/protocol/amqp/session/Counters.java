@@ -6,19 +6,19 @@ import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 
 /**
- * The plugin's counters. Any thread; what counts per message is gathered by {@link ConnectionLoop}
- * and added once per turn.
+ * The plugin's counters. Thread-safe. Per-message counts are accumulated by {@link ConnectionLoop}
+ * and added once per event loop iteration.
  *
- * @param publishes messages taken from clients
+ * @param publishes messages received from clients
  * @param deliveries messages written to clients
  * @param receivedBytes bytes read from clients
  * @param sentBytes bytes written to clients
- * @param returns messages sent back, because no queue was there for them
- * @param refusedLogins clients that were not let in
- * @param channelErrors channels closed over what the client did
- * @param connectionErrors connections closed over what the client did
- * @param heartbeatTimeouts connections closed for silence
- * @param failures exceptions that reached a connection
+ * @param returns messages returned as unroutable
+ * @param refusedLogins logins that were refused
+ * @param channelErrors channels closed because of a client error
+ * @param connectionErrors connections closed because of a client error
+ * @param heartbeatTimeouts connections closed because of missed heartbeats
+ * @param failures unexpected exceptions on connections
  */
 public record Counters(
         Counter publishes,
@@ -35,15 +35,21 @@ public record Counters(
     /** Registers the counters. */
     public static Counters in(Metrics metrics) {
         return new Counters(
-                counter(metrics, "publishes", "Messages taken from clients"),
+                counter(metrics, "publishes", "Messages received from clients"),
                 counter(metrics, "deliveries", "Messages written to clients"),
                 counter(metrics, "received_bytes", "Bytes read from clients"),
                 counter(metrics, "sent_bytes", "Bytes written to clients"),
                 counter(metrics, "returns", "Messages sent back as unroutable"),
-                counter(metrics, "logins_refused", "Clients that were not let in"),
-                counter(metrics, "channel_errors", "Channels closed over what a client did"),
-                counter(metrics, "connection_errors", "Connections closed over what a client did"),
-                counter(metrics, "heartbeat_timeouts", "Connections closed for silence"),
+                counter(metrics, "logins_refused", "Logins that were refused"),
+                counter(metrics, "channel_errors", "Channels closed because of a client error"),
+                counter(
+                        metrics,
+                        "connection_errors",
+                        "Connections closed because of a client error"),
+                counter(
+                        metrics,
+                        "heartbeat_timeouts",
+                        "Connections closed because of missed heartbeats"),
                 counter(metrics, "failures", "Unexpected exceptions on connections"));
     }
 

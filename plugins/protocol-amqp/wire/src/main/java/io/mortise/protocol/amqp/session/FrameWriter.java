@@ -7,9 +7,9 @@ import io.mortise.protocol.amqp.codec.frame.Frames;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.netty.buffer.ByteBuf;
 
-/** Writes frames to one connection. On its loop. */
+/** Writes frames to one connection. Confined to its event loop. */
 public final class FrameWriter {
-    /** Room that is asked for where a frame's length is not known before. */
+    /** The bytes to reserve for a frame whose length is not known in advance. */
     private static final int USUAL_BYTES = 256;
 
     private final Outbox outbox;
@@ -19,7 +19,7 @@ public final class FrameWriter {
         this.outbox = outbox;
     }
 
-    /** Sets the largest frame that the peer takes. */
+    /** Sets the maximum frame size that the peer accepts. */
     void limit(int maxFrameBytes) {
         maxBodyBytes = maxFrameBytes - Frames.OVERHEAD;
     }

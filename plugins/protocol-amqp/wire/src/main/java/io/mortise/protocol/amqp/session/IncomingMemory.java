@@ -6,9 +6,11 @@ import io.mortise.spi.Registration;
 
 import org.jspecify.annotations.Nullable;
 
-/** The memory of the message that a channel is receiving. On the connection's loop. */
+/**
+ * The memory of the message that a channel is receiving. Confined to the connection's event loop.
+ */
 public final class IncomingMemory {
-    /** The objects of a message that waits in a transaction. */
+    /** The estimated heap overhead of a message that waits in a transaction. */
     private static final int OVERHEAD_BYTES = 256;
 
     private final ConnectionMemory memory;

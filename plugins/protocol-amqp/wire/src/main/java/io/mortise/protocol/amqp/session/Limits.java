@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How much single virtual hosts and users may have, where that is not left to the settings. Each is
- * a definition {@code limit/default/<whose>/<what>/<name>} with the number as text. Any thread.
+ * The limits of individual virtual hosts and users, which override the settings. Each is stored as
+ * the definition {@code limit/default/<whose>/<what>/<name>} with the number as text. Thread-safe.
  */
 public final class Limits implements AutoCloseable {
     private static final String PREFIX = "limit/" + TenantId.DEFAULT.name() + "/";
@@ -24,13 +24,13 @@ public final class Limits implements AutoCloseable {
     private final Map<Key, Integer> limits = new ConcurrentHashMap<>();
     private final Registration changes;
 
-    /** What has limits. */
+    /** The kinds of subjects that have limits. */
     public enum Whose {
         VIRTUAL_HOST,
         USER
     }
 
-    /** Of what there may be so many; with RabbitMQ's names. */
+    /** The kinds of limits, with RabbitMQ's names. */
     public enum What {
         CONNECTIONS("max-connections"),
         QUEUES("max-queues"),
@@ -73,7 +73,7 @@ public final class Limits implements AutoCloseable {
         }
     }
 
-    /** All of one virtual host or user, by RabbitMQ's names. */
+    /** Returns all limits of a virtual host or user, keyed by RabbitMQ's names. */
     public Map<String, Integer> of(Whose whose, String name) {
         Map<String, Integer> found = new TreeMap<>();
         for (What what : What.values()) {
@@ -85,15 +85,15 @@ public final class Limits implements AutoCloseable {
         return found;
     }
 
-    /** The limit, or {@code otherwise} if there is none of its own. */
+    /** Returns the individual limit, or {@code otherwise} if none is set. */
     int find(Whose whose, What what, String name, int otherwise) {
         return limits.getOrDefault(new Key(whose, what, name), otherwise);
     }
 
     /**
-     * Sets a limit; a negative one is none.
+     * Sets a limit, or removes it if the value is negative.
      *
-     * @return false if somebody else changed it meanwhile
+     * @return a stage that completes with false after a concurrent change
      */
     public CompletionStage<Boolean> set(Whose whose, What what, String name, int value) {
         Key key = new Key(whose, what, name);

@@ -19,7 +19,7 @@ final class Overdraft {
     private final SequencedSet<Borrower> waiting = new LinkedHashSet<>();
     private @Nullable Borrower holder;
 
-    /** A connection. */
+    /** A connection that needs the overdraft. */
     interface Borrower {
         /** Called on any thread when it has got the right after a wait. Must not block. */
         void overdraftGranted();
@@ -48,7 +48,7 @@ final class Overdraft {
         return holder.equals(borrower);
     }
 
-    /** Gives up the right, or the wait for it. */
+    /** Releases the overdraft, or stops waiting for it. */
     void release(Borrower borrower) {
         Borrower next = null;
         synchronized (this) {

@@ -6,15 +6,16 @@ import io.mortise.protocol.amqp.codec.method.ConnectionBlocked;
 import io.mortise.protocol.amqp.codec.method.ConnectionUnblocked;
 
 /**
- * Whether a client may publish: if not, its connection is not read, and if that lasts it is told
- * why (RabbitMQ's connection.blocked). Who only consumes is left alone. On the connection's loop.
+ * Applies backpressure to a publishing client by pausing reads. If the pause lasts, the client is
+ * sent the reason (RabbitMQ's connection.blocked). Clients that only consume are not affected.
+ * Confined to the connection's event loop.
  */
 public final class PublishGate {
     private static final String CAPABILITY = "connection.blocked";
     private static final String LOW_ON_MEMORY = "low on memory";
     private static final String LOW_ON_DISK = "low on disk";
 
-    /** A burst fills the broker's memory for a moment now and then: that is not worth a word. */
+    /** The delay before connection.blocked is sent, so that short bursts are not reported. */
     private static final int PATIENCE_SECONDS = 2;
 
     private final ClientConnection connection;
@@ -29,12 +30,12 @@ public final class PublishGate {
         this.connection = connection;
     }
 
-    /** A message came. */
+    /** Records that the client published a message in the current read. */
     public void published() {
         published = true;
     }
 
-    /** What came in one go has been looked at. */
+    /** Applies backpressure, if needed, after a read has been processed. */
     public void readEnded() {
         if (!connection.isOpen()) {
             return;
@@ -56,13 +57,13 @@ public final class PublishGate {
         tell(LOW_ON_DISK);
     }
 
-    /** The broker's memory has room again. */
+    /** Called when the publisher accepts messages again. */
     public void publishable() {
         full = false;
         open();
     }
 
-    /** No frame is read until there is memory for the message that has begun. */
+    /** Pauses reading until there is memory for the message that is being received. */
     void waitForMemory() {
         secondsFull = full ? secondsFull : 0;
         reserving = true;
@@ -75,14 +76,14 @@ public final class PublishGate {
         connection.unpause(ClientConnection.RESERVING);
     }
 
-    /** The disk has room again. */
+    /** Called when there is enough free disk space again. */
     void enoughDisk() {
         lowOnDisk = false;
         connection.memory().enoughDisk();
         open();
     }
 
-    /** A second went by. */
+    /** Called once a second, to report a lasting memory shortage to the client. */
     void tick() {
         if ((full || reserving) && ++secondsFull == PATIENCE_SECONDS) {
             tell(LOW_ON_MEMORY);

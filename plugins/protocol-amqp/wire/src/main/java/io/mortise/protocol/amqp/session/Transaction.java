@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Messages and settlements of one channel that wait for tx.commit (AMQP 0-9-1, 1.9). On the
- * connection's loop.
+ * The messages and settlements of one channel that wait for tx.commit (AMQP 0-9-1, 1.9). Confined
+ * to the connection's event loop.
  */
 public final class Transaction {
-    /** Most bytes of messages that wait. */
+    /** The maximum total size of the message bodies in a transaction. */
     private static final long MAX_BYTES = 64 * 1024 * 1024;
 
     static final int MAX_MESSAGES = 250_000;
@@ -32,7 +32,7 @@ public final class Transaction {
     private long bytes;
     private int pushed;
 
-    /** A message that waits; its body is held. */
+    /** An uncommitted message, which owns its body. */
     public record Held(
             BasicPublish method, BasicProperties properties, ByteBuf body, Registration memory) {}
 
@@ -43,9 +43,9 @@ public final class Transaction {
     }
 
     /**
-     * Keeps a message for later.
+     * Holds a message until the commit.
      *
-     * @param body borrowed, and copied: what it came in is needed for others
+     * @param body borrowed, and copied so that the receive buffer can be reused
      * @param memory taken
      */
     public void publish(
@@ -61,7 +61,7 @@ public final class Transaction {
         messages.add(new Held(method, properties, body.copy(), memory));
     }
 
-    /** Keeps a settlement for later. */
+    /** Returns a settlement that defers the given one until the commit. */
     public Settlement later(Settlement how) {
         return (consumer, queueTag, tag) -> {
             consumer.count(1); // it is not settled yet
@@ -70,12 +70,12 @@ public final class Transaction {
         };
     }
 
-    /** How many messages wait. */
+    /** Returns the number of uncommitted messages. */
     public int messages() {
         return messages.size();
     }
 
-    /** How many settlements wait. */
+    /** Returns the number of uncommitted settlements. */
     public int settlements() {
         return settled.size();
     }
@@ -85,7 +85,7 @@ public final class Transaction {
         return pushed;
     }
 
-    /** Does what waits with deliveries, and says through which consumers they had come. */
+    /** Applies the uncommitted settlements and returns the affected consumers. */
     public Set<ChannelConsumer> settle() {
         Set<ChannelConsumer> touched = new LinkedHashSet<>();
         for (Settled it : settled) {
@@ -99,7 +99,7 @@ public final class Transaction {
         return touched;
     }
 
-    /** The messages that wait, which are the caller's now. */
+    /** Removes and returns the uncommitted messages, which the caller then owns. */
     public List<Held> takeMessages() {
         List<Held> taken = List.copyOf(messages);
         messages.clear();
@@ -107,7 +107,7 @@ public final class Transaction {
         return taken;
     }
 
-    /** tx.rollback: messages are forgotten, deliveries are the client's to settle again. */
+    /** Handles tx.rollback: discards the messages and makes the deliveries unsettled again. */
     public void rollback() {
         release();
         List<Delivery> back = new ArrayList<>();
@@ -120,7 +120,7 @@ public final class Transaction {
         unsettled.restore(back);
     }
 
-    /** Gives back what messages hold. */
+    /** Discards the uncommitted messages and releases their memory. */
     void release() {
         for (Held message : takeMessages()) {
             message.body().release();

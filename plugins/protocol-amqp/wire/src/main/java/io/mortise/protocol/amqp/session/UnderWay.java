@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What one client did and cannot be seen in the queues yet: messages on their way into the log, and
- * dead letters on their way to their exchange. On the connection's loop.
+ * Tracks a client's work that is not yet visible in the queues: messages that are being appended to
+ * the log, and dead letters that are being forwarded. Confined to the connection's event loop.
  */
 public final class UnderWay {
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
@@ -20,12 +20,12 @@ public final class UnderWay {
     private int messages;
     private @Nullable CompletableFuture<Void> none;
 
-    /** One more was published. */
+    /** Records the start of a publish. */
     public void begin() {
         messages++;
     }
 
-    /** It is in the log, or was refused. */
+    /** Records that a published message is in the log or was refused. */
     public void end() {
         CompletableFuture<Void> told = none;
         if (--messages == 0 && told != null) {
@@ -34,7 +34,7 @@ public final class UnderWay {
         }
     }
 
-    /** In that queue something may have died by what the client did. */
+    /** Records that the client may have caused a dead letter in a queue. */
     public void died(String queue) {
         sources.add(queue);
     }
@@ -46,12 +46,12 @@ public final class UnderWay {
         return taken;
     }
 
-    /** Whether there is something. */
+    /** Returns true if there is unfinished work. */
     public boolean any() {
         return messages > 0 || !sources.isEmpty();
     }
 
-    /** Completes once no message is on its way into the log. */
+    /** Completes when no publish is in flight. */
     public CompletionStage<Void> none() {
         if (messages == 0) {
             return DONE;

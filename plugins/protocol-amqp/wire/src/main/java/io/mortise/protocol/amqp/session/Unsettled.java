@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a channel delivered and the client has not settled, in the order of its delivery tags. On
- * the connection's loop.
+ * The unsettled deliveries of a channel, ordered by delivery tag. Confined to the connection's
+ * event loop.
  */
 public final class Unsettled {
     private static final int LEAST = 16;
@@ -23,25 +23,27 @@ public final class Unsettled {
     private int to;
     private int count;
 
-    /** Without those that the client asked for one by one. */
+    /** The number of deliveries to consumers, which excludes basic.get. */
     private int pushed;
 
-    /** Is shown deliveries that are settled. */
+    /** A callback for each delivery that is settled. */
     @FunctionalInterface
     public interface Settlement {
         /**
-         * @param queueTag names the delivery to the queue's consumer
-         * @param tag names it to the client
+         * Settles one delivery.
+         *
+         * @param queueTag the queue's tag for the delivery
+         * @param tag the client's delivery tag
          */
         void settle(ChannelConsumer consumer, long queueTag, long tag);
     }
 
-    /** How many there are. */
+    /** Returns the number of unsettled deliveries. */
     public int count() {
         return count;
     }
 
-    /** How many of them came to consumers, not by basic.get. */
+    /** Returns the number of unsettled deliveries to consumers, which excludes basic.get. */
     int pushed() {
         return pushed;
     }
@@ -61,9 +63,9 @@ public final class Unsettled {
     }
 
     /**
-     * Takes one delivery out.
+     * Removes and settles one delivery.
      *
-     * @return false if there is none of that tag
+     * @return false if the tag is unknown
      */
     public boolean settle(long tag, Settlement settlement) {
         int index = find(tag);
@@ -76,9 +78,9 @@ public final class Unsettled {
     }
 
     /**
-     * Takes out every delivery up to that tag, oldest first.
+     * Removes and settles every delivery up to a tag, oldest first.
      *
-     * @return false if there is none of exactly that tag
+     * @return false if no delivery has exactly that tag
      */
     public boolean settleUpTo(long tag, Settlement settlement) {
         int last = find(tag);
@@ -92,7 +94,7 @@ public final class Unsettled {
         return true;
     }
 
-    /** Takes out all, oldest first. */
+    /** Removes and settles all deliveries, oldest first. */
     public void settleAll(Settlement settlement) {
         for (int i = from; i < to; i++) {
             take(i, settlement);
@@ -100,7 +102,7 @@ public final class Unsettled {
         skipSettled();
     }
 
-    /** Puts back deliveries that were taken out, which may be anywhere in the order. */
+    /** Reinserts removed deliveries in tag order. */
     void restore(List<Delivery> deliveries) {
         List<Delivery> all = new ArrayList<>(deliveries);
         settleAll((consumer, queueTag, tag) -> all.add(new Delivery(tag, consumer, queueTag)));
@@ -108,10 +110,10 @@ public final class Unsettled {
         all.forEach(it -> add(it.tag, it.consumer, it.queueTag));
     }
 
-    /** A delivery that was taken out. */
+    /** A delivery that was removed for settlement. */
     record Delivery(long tag, ChannelConsumer consumer, long queueTag) {}
 
-    /** Forgets what came through a consumer that is gone. */
+    /** Discards the deliveries of a consumer that has ended. */
     public void forget(ChannelConsumer consumer) {
         for (int i = from; i < to; i++) {
             if (consumers[i] == consumer) {
@@ -147,7 +149,7 @@ public final class Unsettled {
         }
     }
 
-    /** Closes the gaps that settled ones left, and grows if there were few. */
+    /** Compacts the arrays, and doubles them if they are more than half full. */
     private void makeRoom() {
         int length = count > tags.length / 2 ? tags.length * 2 : tags.length;
         long[] newTags = new long[length];

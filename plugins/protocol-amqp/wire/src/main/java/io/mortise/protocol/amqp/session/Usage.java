@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.IntSupplier;
 
 /**
- * How many connections and channels users and virtual hosts have, and may have. What is counted is
- * uncounted by closing what was given for it, once. Any thread.
+ * Counts the connections and channels of users and virtual hosts, and enforces their limits. The
+ * caller releases a count by closing the returned registration exactly once. Thread-safe.
  */
 public final class Usage {
     private static final Registration NOTHING = () -> {};
@@ -37,7 +37,9 @@ public final class Usage {
     }
 
     /**
-     * @param limits of single virtual hosts and users, which go before the settings
+     * Creates empty counts.
+     *
+     * @param limits the limits of individual virtual hosts and users, which override the settings
      */
     public Usage(AmqpSettings settings, Limits limits, MemoryBudget memory) {
         this(settings, limits, memory, new Overdraft(), true, new ConcurrentHashMap<>());
@@ -58,7 +60,7 @@ public final class Usage {
         this.limited = limited;
     }
 
-    /** For what the broker does itself: nothing is counted, and nothing refused. */
+    /** Returns a view for the broker's own work, which is neither counted nor limited. */
     public Usage unlimited() {
         return new Usage(settings, limits, memory, overdraft, false, new ConcurrentHashMap<>());
     }
@@ -92,7 +94,7 @@ public final class Usage {
         }
     }
 
-    /** Those that go before the settings. */
+    /** Returns the individual limits, which override the settings. */
     public Limits limits() {
         return limits;
     }
@@ -100,7 +102,7 @@ public final class Usage {
     /**
      * Checks that a virtual host may have one more queue.
      *
-     * @param queues that it has; asked only where there is a limit
+     * @param queues supplies its number of queues; called only if there is a limit
      * @throws AmqpException PRECONDITION_FAILED
      */
     public void checkQueues(String virtualHost, IntSupplier queues, String queue) {
@@ -121,7 +123,7 @@ public final class Usage {
     /**
      * Counts a connection.
      *
-     * @throws AmqpException NOT_ALLOWED: user or virtual host have as many as they may
+     * @throws AmqpException NOT_ALLOWED if the user or the virtual host has reached its limit
      */
     public Registration connect(String user, String virtualHost) {
         int ofHost =
@@ -167,7 +169,7 @@ public final class Usage {
     /**
      * Counts a channel.
      *
-     * @throws AmqpException NOT_ALLOWED: the user has as many as it may
+     * @throws AmqpException NOT_ALLOWED if the user has reached its limit
      */
     public Registration openChannel(String user) {
         int most = limits.find(Whose.USER, What.CHANNELS, user, settings.maxChannelsPerUser());

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a connection and its channels are at the moment. Everything here lives on the connection's
- * event loop and dies with the connection.
+ * The state of a connection and its channels. It is confined to the connection's event loop and is
+ * discarded when the connection closes.
  */
 @NullMarked
 package io.mortise.protocol.amqp.session;

@@ -8,50 +8,57 @@ import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-/** Cuts a connection's bytes into frames. On the connection's loop. */
+/** Splits a connection's bytes into frames. Confined to the connection's event loop. */
 public final class FrameReader implements FrameAssembler.Frames {
     private final FrameAssembler assembler = new FrameAssembler();
     private final Sink sink;
     private int maxFrameBytes;
 
     /**
-     * @param maxFrameBytes largest frame taken, its overhead included, until {@link #limit}
+     * Creates a reader.
+     *
+     * @param maxFrameBytes the maximum frame size including overhead, until {@link #limit} changes
+     *     it
      */
     public FrameReader(int maxFrameBytes, Sink sink) {
         this.maxFrameBytes = maxFrameBytes;
         this.sink = sink;
     }
 
-    /** Takes the frames of a connection. */
+    /** Receives the frames of a connection. */
     public interface Sink {
-        /** Whether a frame may come now; if not, bytes are kept until {@link #read} again. */
+        /**
+         * Returns true if a frame may be passed now. Otherwise bytes are buffered until the next
+         * {@link #read}.
+         */
         boolean accepts();
 
         /**
-         * A whole frame.
+         * Receives a complete frame.
          *
-         * @param payload borrowed: the octets between reader and writer index, which may be moved,
-         *     of the buffer that they came in
+         * @param payload borrowed: the receive buffer, with the payload between its reader and
+         *     writer index; the callee may move both
          */
         void frame(int type, int channel, ByteBuf payload);
     }
 
-    /** Sets the largest frame taken, its overhead included. */
+    /** Sets the maximum frame size, including overhead. */
     public void limit(int bytes) {
         maxFrameBytes = bytes;
     }
 
     /**
-     * Hands on what is whole and keeps the rest.
+     * Passes complete frames to the sink and buffers the remaining bytes.
      *
-     * @param in borrowed; empty to go on with what was kept
-     * @throws AmqpException FRAME_ERROR: what follows cannot be read
+     * @param in borrowed; empty to resume with the buffered bytes
+     * @throws AmqpException FRAME_ERROR if a frame is malformed, after which no further frame can
+     *     be read
      */
     public void read(ByteBuf in, ByteBufAllocator allocator) {
         assembler.read(in, allocator, this);
     }
 
-    /** Gives back what is kept. */
+    /** Releases the buffered bytes. */
     public void release() {
         assembler.release();
     }
@@ -68,7 +75,7 @@ public final class FrameReader implements FrameAssembler.Frames {
         }
         int start = in.readerIndex();
         long payload = in.getUnsignedInt(start + 3);
-        // As RabbitMQ does: clients are known to forget the overhead.
+        // Like RabbitMQ, limit only the payload, because some clients do not count the overhead.
         if (payload > maxFrameBytes) {
             throw frameError(
                     in.getUnsignedByte(start),

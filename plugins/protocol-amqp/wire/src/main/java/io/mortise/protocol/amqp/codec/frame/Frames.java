@@ -6,7 +6,7 @@ import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.netty.buffer.ByteBuf;
 
-/** What frames look like, and how they are written. */
+/** The constants of the frame format, and methods that write frames. */
 public final class Frames {
     public static final int METHOD = 1;
     public static final int HEADER = 2;
@@ -21,7 +21,7 @@ public final class Frames {
 
     static final int END = 0xCE;
 
-    /** The class whose properties a content header has; there is no other. */
+    /** The id of class basic, the only class that has content headers. */
     private static final int BASIC = 60;
 
     private Frames() {}
@@ -46,7 +46,7 @@ public final class Frames {
         out.writeByte(END);
     }
 
-    /** Appends what stands before {@code size} octets of body; {@link #writeEnd} ends them. */
+    /** Appends the start of a body frame of {@code size} octets, which {@link #writeEnd} ends. */
     public static void writeBodyStart(int channel, int size, ByteBuf out) {
         out.writeByte(BODY).writeShort(channel).writeInt(size);
     }

@@ -15,21 +15,21 @@ import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
-/** Reads the payloads of frames. One per event loop, on it. */
+/** Decodes frame payloads. Each instance is confined to one event loop. */
 public final class PayloadDecoder {
     private final ShortStrings strings = new ShortStrings();
 
-    /** The last basic.publish and its payload: the next is mostly the same. */
+    /** The last basic.publish and its bytes, cached because the next one is usually the same. */
     private final ByteBuf publishBytes = Unpooled.buffer();
 
     private @Nullable BasicPublish publish;
 
     /**
-     * The method in a method frame.
+     * Decodes a method frame.
      *
      * @param payload borrowed
-     * @throws AmqpException COMMAND_INVALID: there is no such method; SYNTAX_ERROR: its fields are
-     *     not what they should be
+     * @throws AmqpException COMMAND_INVALID if the method is unknown; SYNTAX_ERROR if its fields
+     *     are malformed
      */
     public Method method(ByteBuf payload) {
         if (payload.readableBytes() < 4) {
@@ -60,7 +60,7 @@ public final class PayloadDecoder {
     }
 
     /**
-     * What a header frame says.
+     * Decodes a content header frame.
      *
      * @param payload borrowed
      * @throws AmqpException SYNTAX_ERROR, FRAME_ERROR
@@ -79,7 +79,8 @@ public final class PayloadDecoder {
     private static void checkEnd(ByteBuf payload, String what) {
         if (payload.isReadable()) {
             throw new AmqpException(
-                    ReplyCode.SYNTAX_ERROR, payload.readableBytes() + " bytes behind " + what);
+                    ReplyCode.SYNTAX_ERROR,
+                    payload.readableBytes() + " unexpected bytes after " + what);
         }
     }
 
@@ -90,8 +91,8 @@ public final class PayloadDecoder {
     /**
      * A content header.
      *
-     * @param classId 60, or the peer is wrong
-     * @param bodySize unsigned; octets that the body frames have in all
+     * @param classId the class id; only 60 is valid
+     * @param bodySize the total size of the body in octets, unsigned
      */
     public record ContentHeader(int classId, long bodySize, BasicProperties properties) {}
 }

@@ -222,7 +222,7 @@ final class MemoryBudgetTest {
                                         + "]}]}"))
                 .contains("at most 10000 subscriptions");
         assertThat(heartbeat(producerGroups(10_000))).isNull();
-        assertThat(heartbeat(producerGroups(10_001))).contains("10000 groups at most");
+        assertThat(heartbeat(producerGroups(10_001))).contains("at most 10000 groups");
     }
 
     @Test

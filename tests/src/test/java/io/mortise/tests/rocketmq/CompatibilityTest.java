@@ -130,7 +130,7 @@ class CompatibilityTest {
                                 .getFirst()
                                 .getReadQueueNums())
                 .isEqualTo(2);
-        assertThat(call(310, "a=p b=shrunk e=3").getRemark()).contains("queues 0 to 1");
+        assertThat(call(310, "a=p b=shrunk e=3").getRemark()).contains("queue ids 0 to 1");
 
         admin.createAndUpdateTopicConfig(address(), new TopicConfig("shrunk", 4, 4));
         assertThat(clients.read("regrown", "shrunk").next().getQueueId()).isEqualTo(3);

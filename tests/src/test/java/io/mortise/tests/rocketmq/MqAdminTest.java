@@ -70,7 +70,7 @@ class MqAdminTest {
         assertThat(mqadmin("updateTopic -b ADDRESS -t shop%orders -r 1 -w 1")).contains("success");
         assertThat(mqadmin("updateTopic -b ADDRESS -t shop_orders")).contains("success");
         assertThat(mqadmin("updateTopic -b ADDRESS -t t -a +queue.type=BatchCQ"))
-                .contains("knows the attribute message.type only");
+                .contains("supports only the topic attribute message.type");
         assertThat(mqadmin("updateTopicPerm -c DefaultCluster -t shop%orders -p 4"))
                 .contains("success");
         try (var wire = new WireClient(broker.port("rocketmq"))) {

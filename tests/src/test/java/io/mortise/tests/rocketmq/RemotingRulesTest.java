@@ -54,7 +54,7 @@ class RemotingRulesTest {
             assertThat(producer.recallMessage("t", sent.getRecallHandle()))
                     .isEqualTo(sent.getMsgId());
             assertThatThrownBy(() -> producer.recallMessage("t", sent.getRecallHandle()))
-                    .hasMessageContaining("recalled before");
+                    .hasMessageContaining("already recalled");
 
             Message due = message("t", "due");
             long dueMillis = System.currentTimeMillis() + 300;
@@ -294,16 +294,15 @@ class RemotingRulesTest {
                     .contains("SQL92 expression");
             String policy =
                     "{'groupName':'g','groupRetryPolicy':{'customizedRetryPolicy':{'next':['5s']}}}";
-            assertThat(wire.call(200, "", policy).getRemark())
-                    .contains("'next' is no whole number");
+            assertThat(wire.call(200, "", policy).getRemark()).contains("'next' is not an integer");
             assertThat(wire.call(310, "a=p b=t e=0", "x".repeat(101)).getRemark())
                     .contains("maxMessageSize");
             assertThat(wire.call(310, "a=p b=t e=0 f=1", "not zlib").getRemark())
                     .contains("cannot be decompressed");
             assertThat(wire.call(310, "a=p b=t e=4", "x").getRemark())
-                    .contains("has the queues 0 to 3");
+                    .contains("has queue ids 0 to 3");
             assertThat(wire.call(310, "a=p b=t e=0 i=k\1" + "v".repeat(31_000), "x").getRemark())
-                    .contains("properties of");
+                    .contains("message properties have");
             assertThat(wire.call(310, "a=p b=a.b e=0", "x").getRemark())
                     .contains("write % for a dot");
             assertThat(wire.call(310, "a=p b=__mortise_rocketmq_offsets e=0", "x").getCode())

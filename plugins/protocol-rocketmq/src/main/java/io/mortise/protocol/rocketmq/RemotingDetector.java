@@ -6,7 +6,8 @@ import io.mortise.spi.protocol.Detector;
 import io.netty.buffer.ByteBuf;
 
 /**
- * A frame begins with its length, a serialisation, and the length of a header that fits into it.
+ * Detects the remoting protocol. A frame starts with its length, a serialisation type and a header
+ * length that fits within the frame.
  */
 final class RemotingDetector implements Detector {
     private static final int MAX_FIRST_FRAME_BYTES = 1 << 24;

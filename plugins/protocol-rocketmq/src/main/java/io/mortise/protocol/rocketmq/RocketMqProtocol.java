@@ -6,7 +6,7 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
 
-/** The plugin: listens for RocketMQ's clients. */
+/** The entry point of the RocketMQ protocol plugin. */
 public final class RocketMqProtocol implements ProtocolProvider {
     @Override
     public Protocol start(ProtocolContext context) {

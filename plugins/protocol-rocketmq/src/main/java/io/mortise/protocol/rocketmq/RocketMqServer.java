@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** A started plugin: its listeners and its connections. */
+/** A running instance of the plugin, which owns the listeners and client connections. */
 final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     private static final int DEFAULT_PORT = 9876;
 

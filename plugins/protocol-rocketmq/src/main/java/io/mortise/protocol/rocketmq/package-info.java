@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** RocketMQ's protocols: the plugin's entry, and what wires its parts together. */
+/** The entry point of the RocketMQ protocol plugin, which wires its components together. */
 @NullMarked
 package io.mortise.protocol.rocketmq;
 

@@ -266,7 +266,7 @@ class JavaClientTest {
         assertThat(body(got)).isEqualTo("due");
         assertThat(got.getDeliveryTimestamp()).contains(due);
         assertThatThrownBy(() -> producer.recallMessage("later", far.getRecallHandle()))
-                .hasMessageContaining("recalled before");
+                .hasMessageContaining("already recalled");
     }
 
     @Test

@@ -5,16 +5,16 @@ package io.mortise.protocol.rocketmq.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request or response that was received.
+ * A received remoting request or response.
  *
- * @param code of the request, or of the response's outcome
- * @param language of the client, as {@code JAVA}
- * @param version the place of the client's release in RocketMQ's list of releases
- * @param opaque repeated by the response
- * @param binary whether the header was in RocketMQ's own serialisation, not in JSON
- * @param body empty if there is none; not copied
+ * @param code the request code, or the result code of a response
+ * @param language the client's language, such as {@code JAVA}
+ * @param version the index of the client's release in RocketMQ's list of releases
+ * @param opaque the request id, which the response repeats
+ * @param binary whether the header used RocketMQ's binary serialisation instead of JSON
+ * @param body the body, or an empty array if there is none; not copied
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Command(
         int code,
         String language,
@@ -25,10 +25,10 @@ public record Command(
         Fields fields,
         byte[] body,
         boolean binary) {
-    /** Bit of {@link #flag}. */
+    /** The bit of {@link #flag} that marks a response. */
     public static final int RESPONSE = 1;
 
-    /** Bit of {@link #flag}: no response is wanted. */
+    /** The bit of {@link #flag} that marks a request that expects no response. */
     public static final int ONE_WAY = 2;
 
     public boolean response() {

@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Named values of a header or a JSON object. Clients write numbers and flags with and without
- * quotes; both are read. Whatever is missing or of another type is a {@link MalformedException}.
+ * The named values of a header or JSON object. Numbers and booleans are accepted with or without
+ * quotes, because clients write both. Accessors throw {@link MalformedException} if a required
+ * value is missing or a value has the wrong type.
  *
- * @param values not copied
+ * @param values the values by name; not copied
  */
 public record Fields(Map<String, ?> values) {
     public static final Fields NONE = new Fields(Map.of());
@@ -38,7 +39,7 @@ public record Fields(Map<String, ?> values) {
         try {
             return values.get(name) instanceof Long number ? number : Long.parseLong(text(name));
         } catch (NumberFormatException none) {
-            throw new MalformedException("the field '" + name + "' is no whole number");
+            throw new MalformedException("the field '" + name + "' is not an integer");
         }
     }
 
@@ -49,7 +50,8 @@ public record Fields(Map<String, ?> values) {
     public int integer(String name) {
         long number = number(name);
         if (number != (int) number) {
-            throw new MalformedException("the field '" + name + "' does not fit 32 bits");
+            throw new MalformedException(
+                    "the field '" + name + "' does not fit in a 32-bit integer");
         }
         return (int) number;
     }
@@ -67,31 +69,31 @@ public record Fields(Map<String, ?> values) {
         return value == null || value.equals("");
     }
 
-    /** Empty if there is none. */
+    /** Returns the named object, or empty fields if it is absent. */
     public Fields object(String name) {
         Object value = values.get(name);
         return value == null ? NONE : of(name, value);
     }
 
-    /** Empty if there is none. */
+    /** Returns the named array of objects, or an empty list if it is absent. */
     public List<Fields> objects(String name) {
         return list(name).stream().map(it -> of(name, it)).toList();
     }
 
-    /** Empty if there is none. */
+    /** Returns the named array, or an empty list if it is absent. */
     public List<?> list(String name) {
         return switch (values.get(name)) {
             case null -> List.of();
             case List<?> list -> list;
-            default -> throw new MalformedException("the field '" + name + "' is no array");
+            default -> throw new MalformedException("the field '" + name + "' is not an array");
         };
     }
 
-    @SuppressWarnings("unchecked") // JsonReader makes maps by name only
+    @SuppressWarnings("unchecked") // JsonReader creates only maps with string keys
     private static Fields of(String name, Object value) {
         if (value instanceof Map<?, ?> map) {
             return new Fields((Map<String, ?>) map);
         }
-        throw new MalformedException("the field '" + name + "' is no object");
+        throw new MalformedException("the field '" + name + "' is not an object");
     }
 }

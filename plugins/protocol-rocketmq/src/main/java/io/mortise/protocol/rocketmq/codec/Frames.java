@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Remoting's frames: four bytes of length, one that names the header's serialisation, three of the
- * header's length, the header, the body.
+ * Encodes and decodes remoting frames. A frame consists of its length (4 bytes), the header's
+ * serialisation type (1 byte), the header length (3 bytes), the header and the body.
  */
 public final class Frames {
-    /** The release that answers name, 5.5.0: clients use no feature that is newer than it. */
+    /** The RocketMQ version that responses report, 5.5.0. Clients do not use newer features. */
     public static final int VERSION = 513;
 
     public static final int MAX_HEADER_BYTES = 1 << 20;
@@ -33,8 +33,10 @@ public final class Frames {
     private Frames() {}
 
     /**
-     * @param frame borrowed: a whole one, behind its length
-     * @throws MalformedException naming the fault
+     * Decodes a frame.
+     *
+     * @param frame a complete frame without its length prefix; borrowed
+     * @throws MalformedException if the frame is invalid
      */
     public static Command decode(ByteBuf frame) {
         need(frame, Integer.BYTES);
@@ -42,7 +44,10 @@ public final class Frames {
         int headerBytes = frame.readUnsignedMedium();
         if (headerBytes > MAX_HEADER_BYTES) {
             throw new MalformedException(
-                    "a header of " + headerBytes + " bytes; the limit is " + MAX_HEADER_BYTES);
+                    "the frame header has "
+                            + headerBytes
+                            + " bytes; the limit is "
+                            + MAX_HEADER_BYTES);
         }
         need(frame, headerBytes);
         ByteBuf header = frame.readSlice(headerBytes);
@@ -54,7 +59,7 @@ public final class Frames {
             case BINARY -> binary(header, ByteBufUtil.getBytes(frame));
             default ->
                     throw new MalformedException(
-                            "no serialisation has the number " + serialisation);
+                            "the frame header has the unknown serialisation type " + serialisation);
         };
     }
 
@@ -96,7 +101,10 @@ public final class Frames {
                 true);
     }
 
-    /** The binary header has 16 bits for a code; clients cut off those of POP, from 200 050 on. */
+    /**
+     * Restores a POP request code (200 050 and above), which clients truncate to the 16 bits of the
+     * binary header.
+     */
     private static int widened(short code) {
         int whole = code + 3 * (1 << Short.SIZE);
         return whole >= 200_050 && whole < 200_200 ? whole : code;
@@ -121,14 +129,17 @@ public final class Frames {
     private static void need(ByteBuf in, int bytes) {
         if (bytes < 0 || bytes > in.readableBytes()) {
             throw new MalformedException(
-                    "a frame names " + bytes + " bytes where it has " + in.readableBytes());
+                    "a field of the frame needs "
+                            + bytes
+                            + " bytes, but the remaining length is "
+                            + in.readableBytes());
         }
     }
 
     /**
-     * Writes all of a frame but its body, which is to follow.
+     * Writes a frame up to the end of its header. The caller writes the body next.
      *
-     * @param fields name, value, name, value; null values are left out
+     * @param fields alternating names and values; null values are omitted
      */
     public static void encode(
             ByteBuf out,

@@ -10,14 +10,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Writes maps, collections, strings, numbers and booleans as JSON. A key that is itself a map is
- * written as an object, which is no standard JSON but what RocketMQ's clients expect of tables by
- * message queue.
+ * Writes maps, collections, strings, numbers and booleans as JSON. A map key that is itself a map
+ * is written as an object. That is not standard JSON, but RocketMQ clients expect it in tables
+ * keyed by message queue.
  */
 public final class Json {
     private Json() {}
 
-    /** A map of name, value, name, value, in that order; null values are left out. */
+    /** Creates an ordered map from alternating names and values. Null values are omitted. */
     public static Map<String, Object> object(@Nullable Object... members) {
         Map<String, Object> object = new LinkedHashMap<>();
         for (int i = 0; i < members.length; i += 2) {

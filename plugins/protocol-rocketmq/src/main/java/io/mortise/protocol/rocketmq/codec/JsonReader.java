@@ -14,15 +14,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads JSON in UTF-8 as maps, lists, strings, longs, doubles and booleans; members that are null
- * are left out. As RocketMQ's clients write them, names of members may be numbers or objects: they
- * become their text.
+ * Parses UTF-8 JSON into maps, lists, strings, longs, doubles and booleans. Null members are
+ * omitted. RocketMQ clients also write numbers and objects as member names; these are converted to
+ * strings.
  */
 public final class JsonReader {
     private static final int MAX_DEPTH = 32;
     private static final int MAX_NUMBER_CHARACTERS = 40;
 
-    /** Bounds the objects of a parsed text, which take many times the bytes of small values. */
+    /**
+     * Limits the memory of a parsed document, because a small value takes many times its encoded
+     * size on the heap.
+     */
     private static final int MAX_VALUES = 500_000;
 
     private final byte[] in;
@@ -34,7 +37,9 @@ public final class JsonReader {
     }
 
     /**
-     * @throws MalformedException it is not one object
+     * Parses a JSON object.
+     *
+     * @throws MalformedException if the input is not exactly one valid object
      */
     public static Fields object(byte[] json) {
         var reader = new JsonReader(json);
@@ -52,7 +57,7 @@ public final class JsonReader {
             throw new MalformedException("JSON has more than " + MAX_VALUES + " values");
         }
         if (depth > MAX_DEPTH) {
-            throw new MalformedException("JSON is nested deeper than " + MAX_DEPTH);
+            throw new MalformedException("JSON exceeds the maximum nesting depth of " + MAX_DEPTH);
         }
         if (take('"')) {
             return string();

@@ -3,7 +3,8 @@
 package io.mortise.protocol.rocketmq.codec;
 
 /**
- * Bytes that are not what the protocol prescribes. Has no stack trace: it is the sender's fault.
+ * Thrown when received bytes violate the remoting protocol. It has no stack trace, because the
+ * error is the sender's.
  */
 public final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A message's properties: their names, and their text, in which U+0001 ends a name and U+0002 a
- * value.
+ * The names of message properties and their string encoding, in which U+0001 terminates a name and
+ * U+0002 terminates a value.
  */
 public final class Properties {
     public static final String KEYS = "KEYS";
@@ -37,12 +37,18 @@ public final class Properties {
     public static final char NAME_END = 1;
     public static final char VALUE_END = 2;
 
-    /** Of a producer's properties as text. Frames have room for 32 767; the broker adds a few. */
+    /**
+     * The maximum encoded size of a producer's properties. The wire format allows 32 767 bytes, and
+     * the broker adds a few properties of its own.
+     */
     public static final int MAX_BYTES = 31_000;
 
     private Properties() {}
 
-    /** In their order, and free to change; entries without name or value are left out. */
+    /**
+     * Parses encoded properties into a mutable, ordered map. Entries with an empty name or value
+     * are skipped.
+     */
     public static Map<String, String> parse(String text) {
         Map<String, String> properties = new LinkedHashMap<>();
         for (int from = 0; from < text.length(); ) {
@@ -57,7 +63,7 @@ public final class Properties {
         return properties;
     }
 
-    /** Names and values are {@linkplain #expressible expressible}. */
+    /** Encodes properties, all of which must be {@linkplain #expressible expressible}. */
     public static String text(Map<String, String> properties) {
         var text = new StringBuilder(128);
         for (Map.Entry<String, String> each : properties.entrySet()) {
@@ -66,7 +72,7 @@ public final class Properties {
         return text.toString();
     }
 
-    /** Whether the text of properties can hold such a property. */
+    /** Returns true if the property can be represented in the string encoding. */
     public static boolean expressible(String name, String value) {
         return !name.isEmpty()
                 && name.indexOf(NAME_END) < 0

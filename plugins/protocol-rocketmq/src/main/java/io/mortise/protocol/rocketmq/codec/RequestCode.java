@@ -3,7 +3,8 @@
 package io.mortise.protocol.rocketmq.codec;
 
 /**
- * The requests that are served or sent, by RocketMQ's names; docs/conformance/rocketmq.md has all.
+ * The request codes that the broker serves or sends, with RocketMQ's names.
+ * docs/conformance/rocketmq.md lists all codes.
  */
 public final class RequestCode {
     public static final int SEND_MESSAGE = 10;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.codec;
 
-/** Outcomes of requests, by RocketMQ's names. */
+/** The response codes of the remoting protocol, with RocketMQ's names. */
 public final class ResponseCode {
     public static final int SUCCESS = 0;
     public static final int SYSTEM_ERROR = 1;

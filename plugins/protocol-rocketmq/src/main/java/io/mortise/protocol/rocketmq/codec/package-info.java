@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Remoting's frames, headers and JSON as bytes. Pure. */
+/** Encodes and decodes the frames, headers and JSON of the remoting protocol. Performs no I/O. */
 @NullMarked
 package io.mortise.protocol.rocketmq.codec;
 

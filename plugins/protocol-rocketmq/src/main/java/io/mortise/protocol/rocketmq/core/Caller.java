@@ -13,9 +13,9 @@ import io.mortise.spi.security.Security;
 import java.util.Locale;
 
 /**
- * Who asks, and what the rules let them do. Any thread.
+ * The authenticated sender of a request, with its authorization checks. Thread-safe.
  *
- * @param host the peer's address, as rules name it
+ * @param host the peer's address, in the form that ACL rules use
  */
 public record Caller(Security security, Principal principal, String host) {
     /** The name of the only cluster resource, in every protocol. */
@@ -30,7 +30,8 @@ public record Caller(Security security, Principal principal, String host) {
     }
 
     /**
-     * Whether it may know of a topic or group: that follows from using it, unless a rule denies it.
+     * Returns true if the caller may describe a topic or group. Permission to use a resource
+     * implies this, unless a rule denies it.
      */
     public boolean sees(ResourceType type, String name) {
         return may(Operation.DESCRIBE, type, name);
@@ -41,7 +42,9 @@ public record Caller(Security security, Principal principal, String host) {
     }
 
     /**
-     * @throws RefusedException NOT_AUTHORIZED, which the operator's log is told of
+     * Checks that the caller may perform an operation, and logs a denial.
+     *
+     * @throws RefusedException NOT_AUTHORIZED if the operation is denied
      */
     public void require(Operation operation, ResourceType type, String name) {
         if (!may(operation, type, name)) {
@@ -53,7 +56,7 @@ public record Caller(Security security, Principal principal, String host) {
         }
     }
 
-    /** As {@link #require}. */
+    /** Calls {@link #require} for the cluster resource. */
     public void requireOnCluster(Operation operation) {
         require(operation, ResourceType.CLUSTER, CLUSTER);
     }

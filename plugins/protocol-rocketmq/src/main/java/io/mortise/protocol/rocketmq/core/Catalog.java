@@ -24,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Topics by the names that RocketMQ's clients give them. The rights on a group's retry and
- * dead-letter topics are those of reading in the group. Any thread.
+ * Looks up and creates topics by their RocketMQ names. Reading or writing a group's retry and
+ * dead-letter topics requires READ permission on the group. Thread-safe.
  */
 public final class Catalog implements Registration {
     private final Topics topics;
@@ -41,17 +41,17 @@ public final class Catalog implements Registration {
                 new DefinitionTable<>(context.definitions(), "topic/", TopicSettings::parse);
     }
 
-    /** Null if there is none of that name. Does not ask the rules. */
+    /** Returns the topic, or null if it does not exist. Does not check authorization. */
     public @Nullable Topic find(TenantId tenant, String name) {
         return visible(topics.find(tenant, names.stored(name)));
     }
 
     /**
-     * Asks the rules, then looks the topic up.
+     * Checks authorization, then looks up the topic.
      *
-     * @return null if there is none
-     * @throws RefusedException NOT_AUTHORIZED, also where the topic's permission forbids reading or
-     *     writing
+     * @return the topic, or null if it does not exist
+     * @throws RefusedException NOT_AUTHORIZED if the ACL rules or the topic's {@code perm} forbid
+     *     the operation
      */
     public @Nullable Topic find(Caller caller, Operation operation, String name) {
         String stored = names.stored(name);
@@ -84,7 +84,10 @@ public final class Catalog implements Registration {
         return topic == null || topic.internal() ? null : topic;
     }
 
-    /** As {@link #find(Caller, Operation, String)}; refuses as UNKNOWN_TOPIC if there is none. */
+    /**
+     * Like {@link #find(Caller, Operation, String)}, but throws UNKNOWN_TOPIC if the topic does not
+     * exist.
+     */
     public Topic require(Caller caller, Operation operation, String name) {
         Topic topic = find(caller, operation, name);
         if (topic == null) {
@@ -98,8 +101,7 @@ public final class Catalog implements Registration {
     }
 
     /**
-     * The partition that is a topic's queue of that id; refuses if there is none, or it is not
-     * open.
+     * Returns the partition for a queue id. Throws a refusal if it does not exist or is not open.
      */
     public static Partition partition(Topic topic, int queueId) {
         checkQueue(topic, queueId);
@@ -112,22 +114,22 @@ public final class Catalog implements Registration {
         return partition;
     }
 
-    /** Refuses as INVALID_REQUEST unless the topic has a queue of that id. */
+    /** Throws an INVALID_REQUEST refusal unless the topic has a queue with this id. */
     public static void checkQueue(Topic topic, int queueId) {
         checkQueue(topic, queueId, topic.partitionCount());
     }
 
-    /** Refuses as INVALID_REQUEST unless the id is among the topic's first {@code queues}. */
+    /** Throws an INVALID_REQUEST refusal unless the id is from 0 to {@code queues - 1}. */
     static void checkQueue(Topic topic, int queueId, int queues) {
         if (queueId < 0 || queueId >= queues) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "topic '%s' has the queues 0 to %d, not %d"
+                    "topic '%s' has queue ids 0 to %d; queue id %d is out of range"
                             .formatted(topic.name(), queues - 1, queueId));
         }
     }
 
-    /** Those that the caller may know of, by name, in order. */
+    /** Returns the topics that the caller may describe, sorted by their RocketMQ names. */
     public Map<String, Topic> all(Caller caller) {
         Map<String, Topic> all = new TreeMap<>();
         for (Topic topic : topics.all(caller.tenant())) {
@@ -144,10 +146,10 @@ public final class Catalog implements Registration {
     }
 
     /**
-     * Creates a topic because it is used, if the settings and rules allow it. Ask {@link
-     * #find(Caller, Operation, String)} first. A group's own topics have one queue.
+     * Creates a topic on first use, if the settings and ACL rules allow it. Call {@link
+     * #find(Caller, Operation, String)} first. Retry and dead-letter topics get one queue.
      *
-     * @return completes when its queues are open
+     * @return a stage that completes when the topic's queues are open
      */
     public CompletionStage<Topic> createAutomatically(Caller caller, String name) {
         String stored = names.stored(name);
@@ -170,7 +172,7 @@ public final class Catalog implements Registration {
                                         Operation.CREATE, ResourceType.TOPIC, names.stored(name))));
     }
 
-    /** Refuses unless the rules let the caller create a topic of that name. */
+    /** Throws a refusal unless the caller is authorized to create a topic with this name. */
     public void requireCreating(Caller caller, String name) {
         if (!caller.mayOnCluster(Operation.CREATE)) {
             caller.require(Operation.CREATE, ResourceType.TOPIC, names.stored(name));
@@ -178,9 +180,9 @@ public final class Catalog implements Registration {
     }
 
     /**
-     * Creates a topic unless it is there. The rules are the caller's to ask.
+     * Creates a topic unless it exists. The caller must check authorization.
      *
-     * @return completes when its queues are open
+     * @return a stage that completes when the topic's queues are open
      */
     public CompletionStage<Topic> create(TenantId tenant, String name, int queues) {
         Topic there = find(tenant, name);
@@ -209,7 +211,7 @@ public final class Catalog implements Registration {
         return own == null ? TopicSettings.DEFAULT : own;
     }
 
-    /** Completes once that is durable. */
+    /** Stores a topic's settings. The stage completes when they are durable. */
     public CompletionStage<Void> configure(Topic topic, TopicSettings wanted) {
         return settings.put(
                 topic.id().toString(), wanted.equals(TopicSettings.DEFAULT) ? null : wanted.text());

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** The plugin's definitions whose names begin alike, as values. Any thread. */
+/** A parsed, in-memory view of the plugin's definitions that share a name prefix. Thread-safe. */
 public final class DefinitionTable<V> implements Registration {
     private final Definitions definitions;
     private final String prefix;
@@ -25,8 +25,10 @@ public final class DefinitionTable<V> implements Registration {
     private record Entry<V>(String text, V value) {}
 
     /**
-     * @param prefix as {@code group/}
-     * @param parse reads what was given to {@link #put}
+     * Creates a table that follows changes to the definitions.
+     *
+     * @param prefix the name prefix, such as {@code group/}
+     * @param parse parses the text that was passed to {@link #put}
      */
     public DefinitionTable(Definitions definitions, String prefix, Function<String, V> parse) {
         this.definitions = definitions;
@@ -54,7 +56,9 @@ public final class DefinitionTable<V> implements Registration {
         return entries.size();
     }
 
-    /** Those whose keys begin with {@code start}, by the rest of their keys, in order. */
+    /**
+     * Returns the entries whose keys begin with {@code start}, sorted and with that prefix removed.
+     */
     public Map<String, V> below(String start) {
         Map<String, V> found = new TreeMap<>();
         entries.forEach(
@@ -67,8 +71,10 @@ public final class DefinitionTable<V> implements Registration {
     }
 
     /**
-     * @param text null removes it
-     * @return completes once that is durable, and seen here
+     * Stores or removes an entry.
+     *
+     * @param text the new value, or null to remove the entry
+     * @return a stage that completes when the change is durable and visible in this table
      */
     public CompletionStage<Void> put(String key, @Nullable String text) {
         Entry<V> now = entries.get(key);
@@ -77,7 +83,7 @@ public final class DefinitionTable<V> implements Registration {
                 .thenCompose(replaced -> replaced ? completedFuture(null) : put(key, text));
     }
 
-    /** As {@link #put}, unless there is one. */
+    /** Like {@link #put}, but does nothing if the entry exists. */
     public CompletionStage<?> putIfAbsent(String key, String text) {
         return definitions.replace(prefix + key, null, text);
     }

@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** When messages are due, and the recall of timer messages. Any thread. */
+/** Computes the delivery time of delayed messages and recalls timer messages. Thread-safe. */
 public final class Delays {
-    /** Owner of the messages that the plugin has the kernel hold. */
+    /** The owner name under which the kernel stores this plugin's held messages. */
     static final String OWNER = "rocketmq";
 
     private static final String HANDLE_VERSION = "v1";
@@ -39,8 +39,11 @@ public final class Delays {
     }
 
     /**
-     * @return milliseconds since 1970; 0 if it is not delayed
-     * @throws RefusedException CORRUPT: no number, or too far ahead
+     * Computes a message's delivery time from its properties.
+     *
+     * @return milliseconds since the epoch, or 0 if the message is not delayed
+     * @throws RefusedException CORRUPT if a delay property is not a number or exceeds the maximum
+     *     delay
      */
     long dueMillis(Map<String, String> properties, long nowMillis) {
         long level = number(properties, Properties.DELAY_LEVEL);
@@ -58,29 +61,32 @@ public final class Delays {
         if (delay > settings.maxDelayMillis()) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    "a delay of %d ms; the limit is %d s (timerMaxDelaySec)"
+                    "the message requests a delay of %d ms; the limit is %d s (timerMaxDelaySec)"
                             .formatted(delay, settings.maxDelayMillis() / 1000));
         }
         return delay > 0 ? nowMillis + delay : 0;
     }
 
-    /** How long a topic delays the messages that name no time of their own, in milliseconds. */
+    /** Returns the topic's default delay in milliseconds, for messages without a delivery time. */
     static long ofTopic(Topic topic) {
         return Long.parseLong(topic.config(HeldMessages.DELAY_CONFIG));
     }
 
-    /** 0 if there is none of that name. */
+    /** Returns a numeric property, or 0 if it is absent. */
     static long number(Map<String, String> properties, String name) {
         String text = properties.get(name);
         try {
             return text == null ? 0 : Long.parseLong(text.strip());
         } catch (NumberFormatException none) {
             throw new RefusedException(
-                    Reason.CORRUPT, "the property " + name + " is no whole number");
+                    Reason.CORRUPT, "the property " + name + " is not an integer");
         }
     }
 
-    /** In RocketMQ's form, which clients take apart, with the held message's id behind it. */
+    /**
+     * Creates a recall handle in RocketMQ's format, which clients parse, and appends the held
+     * message's id.
+     */
     String recallHandle(String topic, long dueMillis, long id, @Nullable String messageId) {
         String text =
                 String.join(
@@ -95,10 +101,10 @@ public final class Delays {
     }
 
     /**
-     * Drops a timer message that is not due yet.
+     * Deletes a timer message that is not yet due.
      *
-     * @return the message's id, once that is durable; refused as INVALID_TRANSACTION if the handle
-     *     is none of that topic, or it is too late
+     * @return the message id, once the deletion is durable; refused with INVALID_TRANSACTION if the
+     *     handle is not valid for the topic or the message is no longer held
      */
     public CompletionStage<String> recall(Caller caller, String topicName, String handle) {
         Topic topic = catalog.require(caller, Operation.WRITE, topicName);
@@ -109,7 +115,7 @@ public final class Delays {
                 || !parts[5].matches("[0-9]{1,18}")) {
             throw new RefusedException(
                     Reason.INVALID_TRANSACTION,
-                    "that is no recall handle of topic '" + topicName + "'");
+                    "the recall handle is not valid for topic '" + topicName + "'");
         }
         long id = Long.parseLong(parts[5]);
         HeldMessages held = broker.heldMessages();
@@ -128,7 +134,8 @@ public final class Delays {
                             if (!cancelled) {
                                 throw new RefusedException(
                                         Reason.INVALID_TRANSACTION,
-                                        "the message is due, or was recalled before");
+                                        "the message cannot be recalled: it is already due or was"
+                                                + " already recalled");
                             }
                             return parts[4];
                         });

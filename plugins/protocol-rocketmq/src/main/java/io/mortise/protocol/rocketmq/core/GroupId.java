@@ -5,9 +5,9 @@ package io.mortise.protocol.rocketmq.core;
 import io.mortise.spi.TenantId;
 
 /**
- * A consumer or producer group.
+ * Identifies a consumer or producer group.
  *
- * @param name as clients call it, with its namespace
+ * @param name the name that clients use, including its namespace
  */
 public record GroupId(TenantId tenant, String name) {
     @Override

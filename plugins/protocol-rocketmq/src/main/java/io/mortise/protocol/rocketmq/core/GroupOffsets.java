@@ -30,15 +30,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Where groups read on. A commit is seen at once and written within a second; {@link #durable}
- * waits for that. Any thread; only {@link #load} and {@link #write} block.
+ * The committed offsets of consumer groups. A commit is visible immediately and written within a
+ * second; {@link #durable} waits for the write. Thread-safe; only {@link #load} and {@link #write}
+ * block.
  */
 public final class GroupOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
     private static final long WRITE_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int RECORDS_PER_BATCH = 1000;
 
-    /** A queue of a topic; one that is deleted and created again has others. */
+    /** Identifies a queue of a topic. A topic that is deleted and recreated gets different ids. */
     public record QueueId(TopicId topic, int partition) {}
 
     private record Key(GroupId group, QueueId queue) {
@@ -72,45 +73,57 @@ public final class GroupOffsets {
         this.memory = context.broker().memory();
     }
 
-    /** Reads what was committed before this start; goes on trying while the log cannot be read. */
+    /**
+     * Loads the offsets committed before this start. Schedules a retry if the log cannot be read.
+     */
     void load() {
         try {
             log.replay((key, offset) -> set(Key.parse(key), offset));
             loaded = true;
             forgetDeletedTopics();
         } catch (RefusedException refused) {
-            LOG.warn("The offsets of RocketMQ's groups cannot be read yet: {}", refused.refusal());
+            LOG.warn(
+                    "Cannot load the offsets of RocketMQ consumer groups; retrying in 5 s: {}",
+                    refused.refusal());
             scheduler.schedule(this::load, 5 * WRITE_DELAY_NANOS);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Until then every other method refuses as NOT_READY. */
+    /**
+     * Returns true once the offsets are loaded. Until then, reads and commits are refused with
+     * NOT_READY.
+     */
     public boolean loaded() {
         return loaded;
     }
 
     private void requireLoaded() {
         if (!loaded()) {
-            throw new RefusedException(Reason.NOT_READY, "the offsets of groups are being loaded");
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "the consumer group offsets are still being loaded; retry later");
         }
     }
 
-    /** The first offset that the group has not consumed; -1 if it has committed none. */
+    /** Returns the next offset that the group will consume, or -1 if it has not committed one. */
     public long get(GroupId group, Topic topic, int partition) {
         requireLoaded();
         return groups.getOrDefault(group, Map.of())
                 .getOrDefault(new QueueId(topic.id(), partition), -1L);
     }
 
-    /** A copy. */
+    /** Returns a snapshot of the group's offsets. */
     public Map<QueueId, Long> all(GroupId group) {
         requireLoaded();
         return Map.copyOf(groups.getOrDefault(group, Map.of()));
     }
 
-    /** Refuses as INVALID_REQUEST a queue that is not there, and a negative offset. */
+    /**
+     * Commits an offset. Throws an INVALID_REQUEST refusal if the queue does not exist or the
+     * offset is negative.
+     */
     public void commit(GroupId group, Topic topic, int partition, long offset) {
         requireLoaded();
         Catalog.checkQueue(topic, partition);
@@ -127,7 +140,7 @@ public final class GroupOffsets {
                 || all(group).keySet().stream().anyMatch(it -> it.topic().equals(topic.id()));
     }
 
-    /** Refuses as QUOTA_EXCEEDED an offset for which there is no {@linkplain #hasRoom room}. */
+    /** Throws a QUOTA_EXCEEDED refusal if there is no {@linkplain #hasRoom room} for the offset. */
     public void admit(GroupId group, Topic topic) {
         if (!hasRoom(group, topic)) {
             Refusal refusal = memory.admit("new offsets of group '" + group.name() + "'");
@@ -137,7 +150,10 @@ public final class GroupOffsets {
         }
     }
 
-    /** Drops a group's offsets; completes as {@link #durable}. */
+    /**
+     * Deletes a group's offsets. The stage completes when the deletion is {@linkplain #durable
+     * durable}.
+     */
     CompletionStage<Void> forget(GroupId group) {
         all(group).keySet().forEach(queue -> change(new Key(group, queue), -1));
         groups.remove(group, Map.of());
@@ -177,7 +193,8 @@ public final class GroupOffsets {
                             write();
                         } catch (RefusedException refused) {
                             LOG.warn(
-                                    "The offsets of RocketMQ's groups are not written yet: {}",
+                                    "Cannot write the offsets of RocketMQ consumer groups; the"
+                                            + " write will be retried: {}",
                                     refused.refusal());
                         }
                     },
@@ -185,12 +202,14 @@ public final class GroupOffsets {
         }
     }
 
-    /** Completes once every commit so far outlives kill -9. */
+    /** Returns a stage that completes when all earlier commits are durable. */
     public CompletionStage<Void> durable() {
         return CompletableFuture.runAsync(this::write, scheduler::execute);
     }
 
-    /** Returns once every commit so far outlives kill -9; what is refused is tried again later. */
+    /**
+     * Blocks until all earlier commits are durable. A refused write throws and is retried later.
+     */
     public void write() {
         writing.lock();
         try {
@@ -206,7 +225,7 @@ public final class GroupOffsets {
     private void writeBatch(List<Key> keys) {
         Map<String, Long> offsets = new HashMap<>();
         for (Key key : keys) {
-            unwritten.remove(key); // first: a commit from now on is written again
+            unwritten.remove(key); // before the read, so that a concurrent commit is written again
             offsets.put(
                     key.text(),
                     groups.getOrDefault(key.group(), Map.of()).getOrDefault(key.queue(), -1L));

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.DoubleStream;
 
 /**
- * What mqadmin sets on a consumer group, by RocketMQ's names.
+ * The consumer group settings that mqadmin configures, with RocketMQ's names.
  *
  * @param retryPolicy RocketMQ's {@code groupRetryPolicy}; empty if none was given
  */
@@ -40,9 +40,9 @@ public record GroupSettings(
     }
 
     /**
-     * The wait before each retry by its policy; empty if that names none.
+     * Returns the delay before each retry, or an empty list if the retry policy defines none.
      *
-     * @throws MalformedException the policy cannot be read
+     * @throws MalformedException if the policy is invalid
      */
     public List<Long> retryMillis() {
         if (!retryPolicy.text("type", "").equals("EXPONENTIAL")) {
@@ -60,7 +60,7 @@ public record GroupSettings(
                 .toList();
     }
 
-    /** What {@link #of} reads. */
+    /** Returns the settings in the JSON form that {@link #of} reads. */
     public Map<String, Object> json() {
         return Json.object(
                 "consumeEnable",

@@ -28,12 +28,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** The consumer groups that there are, with their settings. Any thread. */
+/** The registry of consumer groups and their settings. Thread-safe. */
 public final class Groups implements Registration {
-    /** What mqadmin reads messages as; it needs no creating. */
+    /** The group that mqadmin uses to read messages. It does not need to be created. */
     private static final String TOOLS = "TOOLS_CONSUMER";
 
-    /** RocketMQ's measure is whether the first message is still in memory. */
+    /**
+     * The size below which a queue counts as young. RocketMQ instead tests whether the first
+     * message is still in memory.
+     */
     private static final long YOUNG_QUEUE_BYTES = 1L << 30;
 
     private final Settings limits;
@@ -54,9 +57,11 @@ public final class Groups implements Registration {
     }
 
     /**
-     * Lets a client read in a group, which is created if it is new and the settings allow that.
+     * Authorizes a client to consume in a group, and creates the group if it is new and the
+     * settings allow it.
      *
-     * @throws RefusedException NOT_AUTHORIZED; UNKNOWN_RESOURCE: there is none; QUOTA_EXCEEDED
+     * @throws RefusedException NOT_AUTHORIZED, UNKNOWN_RESOURCE if the group does not exist, or
+     *     QUOTA_EXCEEDED
      */
     public GroupId admit(Caller caller, String name) {
         caller.require(Operation.READ, ResourceType.GROUP, Names.checkGroup(name));
@@ -79,7 +84,10 @@ public final class Groups implements Registration {
                 Reason.UNKNOWN_RESOURCE, "subscription group '" + name + "' does not exist");
     }
 
-    /** As in RocketMQ, a new group reads such a queue whole: also what came before the group. */
+    /**
+     * Returns true if the queue is small and still starts at offset 0. As in RocketMQ, a new group
+     * reads such a queue from the beginning.
+     */
     public static boolean young(Partition queue) {
         return queue.logStartOffset() == 0 && queue.sizeInBytes() < YOUNG_QUEUE_BYTES;
     }
@@ -92,7 +100,9 @@ public final class Groups implements Registration {
         if (table.size() + creating.size() >= limits.maxGroups()) {
             throw new RefusedException(
                     Reason.QUOTA_EXCEEDED,
-                    "there are " + limits.maxGroups() + " groups already (maxSubscriptionGroups)");
+                    "the limit of "
+                            + limits.maxGroups()
+                            + " consumer groups is reached (maxSubscriptionGroups)");
         }
     }
 
@@ -100,14 +110,14 @@ public final class Groups implements Registration {
         return creating.contains(group) || table.get(group.toString()) != null;
     }
 
-    /** The defaults for one that does not exist. */
+    /** Returns the group's settings, or the defaults if the group does not exist. */
     public GroupSettings settings(GroupId group) {
         return Objects.requireNonNullElse(table.get(group.toString()), GroupSettings.DEFAULT);
     }
 
     /**
-     * As {@link #settings}; refuses as NOT_AUTHORIZED while the group's consumption is switched
-     * off.
+     * Like {@link #settings}, but throws a NOT_AUTHORIZED refusal if consumption is disabled for
+     * the group.
      */
     public GroupSettings requireConsuming(GroupId group) {
         GroupSettings settings = settings(group);
@@ -119,12 +129,12 @@ public final class Groups implements Registration {
         return settings;
     }
 
-    /** By name, in order. */
+    /** Returns the tenant's groups, sorted by name. */
     public Map<String, GroupSettings> all(TenantId tenant) {
         return table.below(tenant + "/");
     }
 
-    /** Creates or changes a group; completes once that is durable. */
+    /** Creates or updates a group. The stage completes when the change is durable. */
     public CompletionStage<Void> configure(GroupId group, GroupSettings settings) {
         Names.checkGroup(group.name());
         if (!exists(group)) {
@@ -133,14 +143,19 @@ public final class Groups implements Registration {
         return table.put(group.toString(), Json.text(settings.json()));
     }
 
-    /** Has {@code forget} drop what it keeps of each group that is deleted with its progress. */
+    /**
+     * Registers a callback that removes a group's state when the group is deleted together with its
+     * offsets.
+     */
     public void onDelete(Function<GroupId, CompletionStage<?>> forget) {
         deletions.add(forget);
     }
 
     /**
-     * @param progress whether its offsets go, too
-     * @return completes once that is durable
+     * Deletes a group.
+     *
+     * @param progress whether to delete the group's offsets too
+     * @return a stage that completes when the deletion is durable
      */
     public CompletionStage<Void> delete(GroupId group, boolean progress) {
         CompletionStage<?> forgotten = completedFuture(null);

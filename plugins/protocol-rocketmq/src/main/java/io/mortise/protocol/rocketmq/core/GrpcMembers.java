@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The clients of gRPC by group, as tools list them; deliveries do not depend on it. As in RocketMQ,
- * a producer's groups are its topics. Any thread.
+ * Tracks gRPC clients by group for administration tools; delivery does not depend on it. As in
+ * RocketMQ, a producer's topics serve as its groups. Thread-safe.
  */
 public final class GrpcMembers {
     private final Map<GroupId, Set<Member>> consumers = new HashMap<>();
@@ -23,10 +23,16 @@ public final class GrpcMembers {
 
     /** One client on one connection. */
     public interface Member extends ListedClient {
-        /** When it first sent its settings on this connection, since 1970. */
+        /**
+         * Returns when the client first sent its settings on this connection, in milliseconds since
+         * the epoch.
+         */
         long sinceMillis();
 
-        /** Asks it for the stack traces of its threads; fails with a RefusedException. */
+        /**
+         * Requests the client's thread stack traces. On failure the stage completes with a
+         * RefusedException.
+         */
         CompletionStage<String> stackTraces();
     }
 

@@ -34,33 +34,37 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * The half messages of transactions. The kernel holds them; this decides on them for their
- * producers, and asks a producer of the group about those that stay undecided. Any thread.
+ * Manages transactional (half) messages, which the kernel holds. Commits or rolls them back at the
+ * producer's request, and checks back with a producer of the group when a transaction stays
+ * undecided. Thread-safe.
  */
 public final class HalfMessages {
     private static final Logger LOG = LoggerFactory.getLogger(HalfMessages.class);
     private static final long LIFE_MILLIS = TimeUnit.DAYS.toMillis(3);
 
-    /** So many checks of one sweep at most: each reads its message into memory. */
+    /** The maximum number of checks per sweep, because each check reads its message into memory. */
     private static final int CHECKS_PER_SWEEP = 256;
 
-    /** A producer that answers for the transactions of its group. */
+    /** A producer that can report the state of its group's transactions. */
     public interface Checker {
-        /** Who it is; it is asked only about topics that it may write to. Any thread. */
+        /**
+         * Returns the producer's identity. It receives checks only for topics that it may write to.
+         * Called on any thread.
+         */
         Caller caller();
 
         /**
-         * Asks it; it answers by {@link HalfMessages#end}, or not at all. Any thread; must not
-         * block.
+         * Sends a transaction check. The producer responds through {@link HalfMessages#end}, or not
+         * at all. Called on any thread; must not block.
          */
         void check(Half half);
     }
 
     /**
-     * An undecided message.
+     * A half message whose transaction is undecided.
      *
-     * @param id of its transaction
-     * @param heldMillis since 1970
+     * @param id the transaction id
+     * @param heldMillis when the message was stored, in milliseconds since the epoch
      */
     public record Half(
             long id, Topic topic, int partition, long heldMillis, RocketMessage message) {}
@@ -95,7 +99,10 @@ public final class HalfMessages {
         this.settings = settings;
     }
 
-    /** Takes up those of before this start. Blocks; goes on trying while they cannot be read. */
+    /**
+     * Loads the half messages stored before this start. Blocks, and schedules a retry if they
+     * cannot be read.
+     */
     void recover() {
         try {
             HeldMessages held = broker.heldMessages();
@@ -106,12 +113,16 @@ public final class HalfMessages {
                 }
             }
         } catch (CompletionException failed) {
-            LOG.warn("RocketMQ's half messages cannot be read yet: {}", Refusals.of(failed));
+            LOG.warn(
+                    "Cannot load RocketMQ half messages; retrying in 5 s: {}", Refusals.of(failed));
             scheduler.schedule(this::recover, TimeUnit.SECONDS.toNanos(5));
         }
     }
 
-    /** Has a producer asked about its group's transactions until the registration is closed. */
+    /**
+     * Registers a producer to receive its group's transaction checks until the registration is
+     * closed.
+     */
     public Registration join(GroupId group, Checker checker) {
         checkers.merge(
                 group, List.of(checker), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
@@ -125,7 +136,10 @@ public final class HalfMessages {
                         });
     }
 
-    /** Holds a half message; completes with its transaction's id once it is durable. */
+    /**
+     * Stores a half message. The stage completes with the transaction id when the message is
+     * durable.
+     */
     CompletionStage<Long> prepare(Topic topic, int partition, RocketMessage message) {
         Undecided pending = undecided(topic, clock.wallMillis(), message);
         return broker.heldMessages()
@@ -150,7 +164,8 @@ public final class HalfMessages {
         if (group == null) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    "a half message needs the property " + Properties.PRODUCER_GROUP);
+                    "a transactional (half) message requires the property "
+                            + Properties.PRODUCER_GROUP);
         }
         long immunity =
                 TimeUnit.SECONDS.toMillis(
@@ -171,17 +186,17 @@ public final class HalfMessages {
     }
 
     /**
-     * Commits or rolls back.
+     * Commits or rolls back a transaction.
      *
-     * @param group of the producer: the one that sent it
-     * @return true once that is durable; false if there is no such undecided message
+     * @param group the producer group, which must be the one that sent the message
+     * @return true once the decision is durable; false if there is no such undecided message
      */
     public CompletionStage<Boolean> end(Caller caller, String group, long id, boolean commit) {
         Undecided known = undecided.get(id);
         if (known != null) {
             return end(caller, group, id, known, commit);
         }
-        // Perhaps not recovered yet.
+        // The message may not have been recovered yet.
         return broker.heldMessages()
                 .read(Delays.OWNER, id)
                 .thenCompose(
@@ -237,15 +252,18 @@ public final class HalfMessages {
                         dropped -> {
                             if (dropped) {
                                 LOG.warn(
-                                        "Half message {} for topic '{}' is dropped: undecided for"
-                                                + " three days",
+                                        "Half message {} for topic '{}' is dropped: its transaction"
+                                            + " was not committed or rolled back within three days",
                                         id,
                                         pending.topic.name());
                             }
                         });
     }
 
-    /** False, and no check is counted, while nobody is there to ask. */
+    /**
+     * Starts a transaction check. Returns false, without counting the check, if no authorized
+     * producer is connected.
+     */
     private boolean check(long id, Undecided pending, long now) {
         List<Checker> able =
                 checkers.getOrDefault(pending.group, List.of()).stream()

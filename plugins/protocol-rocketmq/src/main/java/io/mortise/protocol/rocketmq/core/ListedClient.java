@@ -6,20 +6,23 @@ import io.mortise.protocol.rocketmq.codec.Fields;
 
 import java.util.Map;
 
-/** A member of a producer or consumer group as tools see it, of remoting or gRPC. Any thread. */
+/**
+ * A remoting or gRPC member of a producer or consumer group, as administration tools list it.
+ * Thread-safe.
+ */
 public interface ListedClient {
     String clientId();
 
-    /** Host and port that it connects from. */
+    /** Returns the client's remote host and port. */
     String address();
 
-    /** A name of remoting's LanguageCode. */
+    /** Returns the client's language as a name of remoting's LanguageCode. */
     String language();
 
-    /** The number that remoting has for a release. */
+    /** Returns the client's release as a remoting version number. */
     int version();
 
-    /** When it was last heard of, since 1970. */
+    /** Returns when the client was last seen, in milliseconds since the epoch. */
     long seenMillis();
 
     /** RocketMQ's ConsumerData; empty for a producer. */

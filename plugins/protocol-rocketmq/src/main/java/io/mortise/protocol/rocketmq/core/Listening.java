@@ -15,22 +15,23 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 
-/** Opens the plugin's listeners, and says where clients reach them. */
+/** Opens the plugin's listeners and resolves their advertised endpoints. */
 public final class Listening {
     private static final Logger LOG = LoggerFactory.getLogger(Listening.class);
 
     private Listening() {}
 
     /**
-     * As {@link ProtocolContext#listen}. Where mortise.yaml names no port and the usual one is
-     * taken, a free one is used: a broker that started without this plugin starts with it.
+     * Like {@link ProtocolContext#listen}, but falls back to a free port if mortise.yaml sets no
+     * port and the default port is in use. Adding this plugin therefore does not prevent a broker
+     * from starting.
      */
     public static Registration open(
             ProtocolContext context, ListenerSpec spec, ConnectionAcceptor acceptor) {
         try {
             return context.listen(spec, acceptor);
         } catch (RefusedException taken) {
-            // A port that is configured wins over this one too, and is refused again.
+            // A configured port also overrides port 0, so in that case this call fails again.
             Registration elsewhere =
                     context.listen(
                             new ListenerSpec(
@@ -41,7 +42,7 @@ public final class Listening {
                                     spec.secondPortOffset()),
                             acceptor);
             LOG.warn(
-                    "Listener '{}' is on a free port instead of {}: {}",
+                    "Listener '{}' uses a free port because it cannot bind its default port {}: {}",
                     spec.name(),
                     spec.defaultPort(),
                     taken.refusal().message());
@@ -49,14 +50,14 @@ public final class Listening {
         }
     }
 
-    /** What the listener of a connection advertises. */
+    /** Returns the advertised endpoint of the listener that accepted the connection. */
     public static Broker.Endpoint endpoint(Broker broker, Connection connection) {
         for (Broker.Endpoint endpoint : broker.self().endpoints()) {
             if (endpoint.listener().equals(connection.listener())) {
                 return endpoint;
             }
         }
-        // The listener has been closed since.
+        // The listener was closed after it accepted the connection.
         var local = (InetSocketAddress) connection.channel().localAddress();
         return new Broker.Endpoint(connection.listener(), local.getHostString(), local.getPort());
     }

@@ -20,7 +20,7 @@ public final class Meter {
     public static final Duration HOUR = Duration.ofHours(1);
     public static final Duration DAY = Duration.ofDays(1);
 
-    /** What was counted in a period of {@code nanos}. */
+    /** The counts for a period of {@code nanos} nanoseconds. */
     public record Counts(long nanos, long requests, long messages, long bytes) {
         /** Returns an amount per second of this period, which counts as at least one second. */
         public double rate(long amount) {
@@ -38,7 +38,7 @@ public final class Meter {
     private final LongAdder messages = new LongAdder();
     private final LongAdder bytes = new LongAdder();
 
-    /** Earlier totals, oldest first. The older they are, the further apart they lie. */
+    /** Earlier totals, oldest first. The interval between samples grows with their age. */
     private final List<Counts> samples = new ArrayList<>(List.of(new Counts(0, 0, 0, 0)));
 
     Meter(Clock clock) {

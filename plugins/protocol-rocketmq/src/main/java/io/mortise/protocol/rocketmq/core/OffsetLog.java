@@ -35,8 +35,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /**
- * The compacted topic in which groups' offsets outlive the broker; made when first written to.
- * Every method blocks, and is called by one thread at a time.
+ * The compacted topic that persists group offsets. It is created by the first write. All methods
+ * block and must be called by one thread at a time.
  */
 final class OffsetLog {
     static final String TOPIC = "__mortise_rocketmq_offsets";
@@ -56,7 +56,10 @@ final class OffsetLog {
         this.aside = context.scheduler()::execute;
     }
 
-    /** Tells every record, oldest first: its key, and its offset or -1 for one that is gone. */
+    /**
+     * Passes each record to the callback, oldest first, as its key and its offset, or -1 for a
+     * deleted offset.
+     */
     void replay(BiConsumer<String, Long> each) throws InterruptedException {
         Topic topic = topics.find(TenantId.DEFAULT, TOPIC);
         if (topic == null) {
@@ -108,7 +111,7 @@ final class OffsetLog {
         }
     }
 
-    /** Returns when the offsets, -1 for those that are gone, are durable. */
+    /** Writes the offsets and blocks until they are durable. A value of -1 deletes an offset. */
     void write(Map<String, Long> offsets) throws InterruptedException {
         ByteBuf batch = Unpooled.buffer();
         Records.Builder builder = records.builder();
@@ -173,7 +176,7 @@ final class OffsetLog {
         } catch (TimeoutException late) {
             throw new RefusedException(
                     Reason.STORAGE_UNAVAILABLE,
-                    TOPIC + " does not answer within " + WAIT_SECONDS + " s");
+                    TOPIC + " did not respond within " + WAIT_SECONDS + " s");
         }
     }
 }

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 
-/** What one connection keeps of the queues that it reads, while it does. On its loop. */
+/**
+ * Caches the read state of each queue that one connection is reading. Confined to the connection's
+ * event loop.
+ */
 public final class QueueReaders {
     private final Services services;
     private final Executor loop;
@@ -26,7 +29,7 @@ public final class QueueReaders {
     private final Map<Partition, Reading> readings = new HashMap<>();
     private boolean closed;
 
-    /** Of one queue. */
+    /** The read state of one queue. */
     public static final class Reading {
         private final Records.Reader reader;
         private final StoredForm form;
@@ -46,7 +49,10 @@ public final class QueueReaders {
             return form;
         }
 
-        /** The filter that a pull brings with it; compiled once while it stays the same. */
+        /**
+         * Returns the filter sent with a pull request. It is recompiled only when the expression or
+         * its type changes.
+         */
         public Filter filter(String type, String expression, Records records) {
             if (subscription == null
                     || !subscription.type().equals(type)
@@ -69,7 +75,10 @@ public final class QueueReaders {
         this.storeHost = storeHost;
     }
 
-    /** To be asked anew for each read. */
+    /**
+     * Returns the partition's read state. Call this for every read, because idle readers are
+     * closed.
+     */
     public Reading of(Partition partition) {
         Reading reading = readings.get(partition);
         if (reading == null) {
@@ -86,7 +95,7 @@ public final class QueueReaders {
         return reading;
     }
 
-    /** A new one. Any thread. */
+    /** Creates an encoder for the topic's messages. Thread-safe. */
     public StoredForm form(Topic topic) {
         return new StoredForm(
                 topic,
@@ -95,7 +104,7 @@ public final class QueueReaders {
                 services.settings().clusterName());
     }
 
-    /** Of those that were not asked for since the last call. */
+    /** Closes the readers that have not been used since the previous call. */
     public void closeIdle() {
         for (Iterator<Reading> each = readings.values().iterator(); each.hasNext(); ) {
             Reading reading = each.next();

@@ -11,19 +11,22 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletionException;
 
-/** Failures of stages as refusals. */
+/** Converts the failures of completion stages to refusals. */
 public final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
     private Refusals() {}
 
-    /** What is no refusal is a bug: logged, and told as INTERNAL_ERROR. */
+    /**
+     * Returns the refusal that caused a failure. Any other exception is a bug, which is logged and
+     * reported as INTERNAL_ERROR.
+     */
     public static Refusal of(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof RefusedException refused) {
             return refused.refusal();
         }
         LOG.error("A RocketMQ request failed", failure);
-        return new Refusal(Reason.INTERNAL_ERROR, "internal error; the broker's log has it");
+        return new Refusal(Reason.INTERNAL_ERROR, "internal error; see the broker log for details");
     }
 }

@@ -31,18 +31,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Stores the messages of one connection, in the order of the calls. Used on that connection's loop,
- * where outcomes are told too, perhaps before the call returns.
+ * Stores the messages of one connection in call order. Confined to the connection's event loop.
+ * Callbacks run on that loop too, possibly before the call returns.
  */
 public final class Sender {
-    /** In place of a queue id: the sender chooses, by the message group if there is one. */
+    /**
+     * A queue id that lets this class choose the queue, by message group if the message has one.
+     */
     public static final int ANY_QUEUE = -1;
 
-    /** What clients and brokers note on a message's way; a consumer gets this broker's. */
+    /**
+     * Properties that clients and brokers add in transit. They are not stored; consumers receive
+     * this broker's values.
+     */
     private static final List<String> TRANSIENT =
             List.of("POP_CK", Properties.CLUSTER, Properties.REGION, Properties.TRACE_ON);
 
-    /** Of features that this broker does not have; to store such a message would mislead. */
+    /**
+     * Properties of unsupported features. Messages that have them are refused, because storing them
+     * would mislead the producer.
+     */
     private static final List<String> UNSUPPORTED =
             List.of(
                     "__LITE_TOPIC",
@@ -50,12 +58,15 @@ public final class Sender {
                     "TIMER_DEL_UNIQKEY",
                     "_SYS_MSG_PRIORITY_");
 
-    /** Told once how a send went. */
+    /** Receives the result of a send exactly once. */
     public interface Outcome {
-        /** It is as durable as its topic asks. */
+        /** Called when the messages meet the topic's durability guarantee. */
         void sent(Sent sent);
 
-        /** CORRUPT and TOO_LARGE are faults of the message itself. */
+        /**
+         * Called when the send is refused. CORRUPT and TOO_LARGE mean that the message itself is
+         * invalid.
+         */
         void refused(Refusal refusal);
     }
 
@@ -69,6 +80,8 @@ public final class Sender {
     private int nextQueue;
 
     /**
+     * Creates a sender for one connection.
+     *
      * @param unblocked runs when {@link #blocked} has become false
      */
     public Sender(Services services, Executor loop, Runnable unblocked) {
@@ -79,18 +92,20 @@ public final class Sender {
     }
 
     /**
-     * Whether sends wait for a topic to be created or a partition to have room. The connection
-     * stops reading meanwhile; what it has read is still taken.
+     * Returns true while sends are waiting for a topic to be created or for capacity in a
+     * partition. The connection then stops reading, but sends that it has already read are still
+     * accepted.
      */
     public boolean blocked() {
         return blocked;
     }
 
     /**
-     * Sends what a producer gave: asks the rules, creates the topic, and holds a delayed message or
-     * a half message aside, as its properties say.
+     * Stores a producer's messages. Checks authorization, creates the topic if necessary, and holds
+     * a delayed or half message according to its properties.
      *
-     * @param messages taken; one, or a batch of plain ones, which get offsets in a row
+     * @param messages a single message, or a batch of normal messages, which get consecutive
+     *     offsets; ownership is taken
      */
     public void send(
             Caller caller,
@@ -109,10 +124,11 @@ public final class Sender {
     }
 
     /**
-     * As {@link #send} for a message that was stored before and moves on to a group's retry or
-     * dead-letter topic: its properties ask for nothing.
+     * Like {@link #send}, for a stored message that moves to a group's retry or dead-letter topic.
+     * Its delay and transaction properties are ignored.
      *
-     * @param dueMillis since 1970; 0: at once
+     * @param dueMillis the delivery time in milliseconds since the epoch, or 0 for immediate
+     *     delivery
      */
     public void forward(
             Caller caller, String topic, RocketMessage message, long dueMillis, Outcome outcome) {
@@ -120,7 +136,10 @@ public final class Sender {
         submit(new Send(caller, topic, ANY_QUEUE, List.of(message), dueMillis, outcome));
     }
 
-    /** When they are due: 0, a time, or {@link HeldMessage#UNDECIDED}. */
+    /**
+     * Validates the messages and returns their delivery time: 0 if not delayed, a timestamp, or
+     * {@link HeldMessage#UNDECIDED}.
+     */
     private long check(List<RocketMessage> messages) {
         long now = services.clock().wallMillis();
         long bytes = bodyBytes(messages);
@@ -129,20 +148,22 @@ public final class Sender {
             checkProperties(message.properties());
             due = services.delays().dueMillis(message.properties(), now);
             if (message.transactional() && due != 0) {
-                throw new RefusedException(Reason.CORRUPT, "a half message cannot be delayed");
+                throw new RefusedException(
+                        Reason.CORRUPT, "a transactional (half) message cannot be delayed");
             }
             due = message.transactional() ? HeldMessage.UNDECIDED : due;
             if (due != 0 && messages.size() > 1) {
                 throw new RefusedException(
-                        Reason.CORRUPT, "a batch has no delayed messages and no half messages");
+                        Reason.CORRUPT,
+                        "a batch must not contain delayed or transactional messages");
             }
         }
         if (messages.isEmpty()) {
-            throw new RefusedException(Reason.CORRUPT, "a batch without a message");
+            throw new RefusedException(Reason.CORRUPT, "the batch contains no messages");
         } else if (bytes > services.settings().maxMessageBytes()) {
             throw new RefusedException(
                     Reason.TOO_LARGE,
-                    "a body of %d bytes; the limit is %d (maxMessageSize)"
+                    "the message body has %d bytes; the limit is %d (maxMessageSize)"
                             .formatted(bytes, services.settings().maxMessageBytes()));
         }
         return due;
@@ -166,19 +187,24 @@ public final class Sender {
                             + 2;
             if (!Properties.expressible(each.getKey(), each.getValue())) {
                 throw new RefusedException(
-                        Reason.CORRUPT, "a property has no name, or has U+0001 or U+0002 in it");
+                        Reason.CORRUPT,
+                        "a message property has an empty name or contains the separator U+0001 or"
+                                + " U+0002");
             } else if (UNSUPPORTED.contains(each.getKey())) {
                 throw new RefusedException(
                         Reason.CORRUPT,
                         "the property "
                                 + each.getKey()
-                                + " asks for a feature that Mortise does not have");
+                                + " requires a feature that Mortise does not support");
             }
         }
         if (bytes > Properties.MAX_BYTES) {
             throw new RefusedException(
                     Reason.TOO_LARGE,
-                    "properties of " + bytes + " bytes; the limit is " + Properties.MAX_BYTES);
+                    "the message properties have "
+                            + bytes
+                            + " bytes; the limit is "
+                            + Properties.MAX_BYTES);
         }
     }
 
@@ -258,7 +284,8 @@ public final class Sender {
             TopicSettings settings = services.catalog().settings(topic);
             int writable = settings.writeQueues(topic);
             queueId = queueId < 0 ? anyQueue(writable, messages.getFirst()) : queueId;
-            // As in RocketMQ, a producer with an old route may use a queue that is still read.
+            // As in RocketMQ, a producer with a stale route may write to any queue that is still
+            // readable.
             Catalog.checkQueue(topic, queueId, Math.max(writable, settings.readQueues(topic)));
 
             if (!waitedForTopic && topic.partition(queueId) == null) {

@@ -7,12 +7,13 @@ import io.mortise.spi.broker.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a send that is durable.
+ * The result of a durable send.
  *
- * @param offset of the first message in its queue; for one that is held, its id there
- * @param held whether it is kept aside: a half message, whose transaction id is {@code offset}, or
- *     a delayed one
- * @param recallHandle of a timer message that is not due yet; otherwise null
+ * @param offset the offset of the first message in its queue, or the held message id if {@code
+ *     held} is true
+ * @param held true for a delayed message or a half message; the transaction id of a half message is
+ *     {@code offset}
+ * @param recallHandle the recall handle of a timer message that is not yet due; otherwise null
  */
 public record Sent(
         Topic topic, int partition, long offset, boolean held, @Nullable String recallHandle) {}

@@ -15,7 +15,9 @@ import io.mortise.spi.runtime.Clock;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** What the connections of remoting and gRPC share, for one run of the plugin. Any thread. */
+/**
+ * The components that all remoting and gRPC connections of one plugin instance share. Thread-safe.
+ */
 public record Services(
         ProtocolContext context,
         Settings settings,
@@ -32,7 +34,10 @@ public record Services(
         Warnings warnings,
         Registration topicWatch)
         implements Registration {
-    /** Makes them, and begins to read what earlier runs have left. */
+    /**
+     * Creates the components and starts loading persisted offsets and half messages in the
+     * background.
+     */
     public static Services start(ProtocolContext context) {
         Settings settings = Settings.of(context.config());
         var names = new Names(context.config().text("topicAliases"));
@@ -95,7 +100,7 @@ public record Services(
             implements Topics.TopicListener {
         @Override
         public void changed(Topic topic) {
-            // Nothing is kept of a topic's partitions or configs.
+            // No state here depends on a topic's partitions or configuration.
         }
 
         @Override

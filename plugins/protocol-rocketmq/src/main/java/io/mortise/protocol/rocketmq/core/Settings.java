@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The plugin's settings; plugin.json says what each means.
+ * The plugin's settings, which plugin.json describes.
  *
- * @param delayLevelsMillis from level 1 on; not empty
+ * @param delayLevelsMillis the delay of each level, starting with level 1; not empty
  */
 public record Settings(
         String brokerName,
@@ -35,7 +35,9 @@ public record Settings(
     private static final int MAX_MESSAGE_BYTES = 100 << 20;
 
     /**
-     * @throws RefusedException INVALID_CONFIG, naming the setting
+     * Reads and validates the settings.
+     *
+     * @throws RefusedException INVALID_CONFIG, naming the invalid setting
      */
     public static Settings of(PluginConfig config) {
         return new Settings(
@@ -54,7 +56,10 @@ public record Settings(
                 positive(config, "transactionCheckMax", Integer.MAX_VALUE));
     }
 
-    /** The delay of a level from 1 on; past the last level, that of the last. */
+    /**
+     * Returns the delay of a level, counted from 1. Levels beyond the last use the last level's
+     * delay.
+     */
     public long delayMillis(long level) {
         return delayLevelsMillis.get(Math.clamp(level, 1, delayLevelsMillis.size()) - 1);
     }

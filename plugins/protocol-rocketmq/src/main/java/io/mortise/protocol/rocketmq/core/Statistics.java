@@ -12,11 +12,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The rates of the broker, its topics and its groups that RocketMQ's tools ask for. Thread-safe.
- */
+/** Tracks the broker, topic and group rates that RocketMQ's tools query. Thread-safe. */
 public final class Statistics {
-    /** About 2 KB each. Further topics and groups count only towards the broker's rates. */
+    /**
+     * The maximum number of meters, about 2 KB each. Further topics and groups count only towards
+     * the broker's rates.
+     */
     private static final int MAX_METERS = 10_000;
 
     private enum Kind {
@@ -56,7 +57,7 @@ public final class Statistics {
         add(new Key(Kind.SEND, topic.id(), ""), messages, bytes);
     }
 
-    /** Counts the answer to a pull or a poll. */
+    /** Counts the response to a pull or poll. */
     public void delivered(GroupId group, Topic topic, int messages, long bytes) {
         if (messages == 0) {
             emptyPulls.add(0, 0);

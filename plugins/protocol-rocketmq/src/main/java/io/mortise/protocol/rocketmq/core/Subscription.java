@@ -9,18 +9,22 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Records;
 
 /**
- * What a consumer wants of one topic.
+ * A consumer's subscription to one topic.
  *
- * @param version grows when the consumer subscribes anew
- * @param data RocketMQ's SubscriptionData as it came, for tools
+ * @param version increases each time the consumer resubscribes
+ * @param data RocketMQ's SubscriptionData as received, for administration tools
  */
 public record Subscription(
         String type, String expression, long version, Filter filter, Fields data) {
-    /** Reads RocketMQ's SubscriptionData; a {@link RefusedException} says what is wrong with it. */
+    /**
+     * Parses RocketMQ's SubscriptionData. Throws a {@link RefusedException} if the filter is
+     * invalid or unsupported.
+     */
     public static Subscription of(Fields data, Records records) {
         if (data.flag("classFilterMode", false)) {
             throw new RefusedException(
-                    Reason.UNSUPPORTED, "Mortise runs no filter classes: use tags or SQL92");
+                    Reason.UNSUPPORTED,
+                    "Mortise does not support filter classes: use tags or SQL92");
         }
         String type = data.text("expressionType", "TAG");
         String expression = data.text("subString", "*");

@@ -12,13 +12,13 @@ import io.mortise.spi.broker.Topic;
 import java.util.List;
 
 /**
- * What mqadmin sets on a topic. It holds for RocketMQ's clients only.
+ * The topic settings that mqadmin configures. They apply only to RocketMQ clients.
  *
- * @param permission the sum of {@link #READABLE} and {@link #WRITABLE}
+ * @param permission a combination of the bits {@link #READABLE} and {@link #WRITABLE}
  * @param messageType one of {@link #MESSAGE_TYPES}
- * @param order shown to tools; every queue is in order
- * @param readLimit how many of the topic's partitions consumers are assigned; 0 for all
- * @param writeLimit how many of them producers are offered; 0 for all
+ * @param order only reported to tools, because every queue is ordered
+ * @param readLimit the number of partitions that are assigned to consumers, or 0 for all
+ * @param writeLimit the number of partitions that are offered to producers, or 0 for all
  */
 public record TopicSettings(
         int permission, String messageType, boolean order, int readLimit, int writeLimit) {

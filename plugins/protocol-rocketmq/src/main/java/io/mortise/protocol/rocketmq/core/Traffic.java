@@ -7,7 +7,7 @@ import io.mortise.spi.plugin.Metrics.Counter;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What goes through the plugin, by remoting and gRPC together. Any thread. */
+/** The plugin's traffic metrics, for remoting and gRPC combined. Thread-safe. */
 public record Traffic(
         Counter publishes,
         Counter deliveries,

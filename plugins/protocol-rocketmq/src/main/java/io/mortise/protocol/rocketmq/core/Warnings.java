@@ -16,18 +16,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Logs the situations in which an application may get other messages than from RocketMQ without
- * seeing an error. The migration guide lists them. Thread-safe.
+ * Logs situations in which an application may silently receive different messages than it would
+ * from RocketMQ. The migration guide lists them. Thread-safe.
  */
 public final class Warnings {
     private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
 
-    /** Each warning is logged once, and at most this many of a kind, until {@link #reset}. */
+    /**
+     * The maximum number of warnings of each kind between calls to {@link #reset}. Each distinct
+     * warning is logged once.
+     */
     private static final int MAX_OF_A_KIND = 100;
 
     private final Map<String, Set<List<Object>>> logged = new HashMap<>();
 
-    /** A new group does not begin at offset 0, although that still exists. */
+    /** Warns that a new group does not start at offset 0, although that offset still exists. */
     public void backlogSkipped(GroupId group, Partition partition) {
         if (partition.logStartOffset() == 0 && partition.lastStableOffset() > 0) {
             warn(
@@ -39,16 +42,16 @@ public final class Warnings {
         }
     }
 
-    /** A group pulls a topic of which it has acknowledged later messages by POP. */
+    /** Warns that a group pulls a topic in which it has acknowledged later messages by POP. */
     public void pullsAfterPop(GroupId group, Topic topic) {
         warn(
-                "Group '{}' pulls topic '{}' from its first unacknowledged message, and gets later"
-                        + " ones again that it has acknowledged by POP",
+                "Group '{}' pulls topic '{}' from its first unacknowledged message, so later"
+                        + " messages that it acknowledged by POP are delivered again",
                 group,
                 topic.name());
     }
 
-    /** A gRPC client has a namespace, which RocketMQ ignores. */
+    /** Warns that a gRPC client uses a namespace, which RocketMQ would ignore. */
     public void namespaceUsed(String topic) {
         warn(
                 "A gRPC client with a namespace uses topic '{}'. Unlike in RocketMQ, clients"
@@ -56,11 +59,11 @@ public final class Warnings {
                 topic);
     }
 
-    /** A topic has fewer read queues than partitions. */
+    /** Warns that a topic has fewer read queues than partitions. */
     public void partitionsHidden(Topic topic, int readQueues) {
         warn(
-                "RocketMQ's pull consumers read only {} of the {} partitions of topic '{}'. Clients"
-                        + " of other protocols still write to all",
+                "RocketMQ pull consumers read only {} of the {} partitions of topic '{}'. Clients"
+                        + " of other protocols still write to all partitions",
                 readQueues,
                 topic.partitionCount(),
                 topic.name());
@@ -76,16 +79,19 @@ public final class Warnings {
         }
     }
 
-    /** The broker, not a consumer, has made a popped message a dead letter. */
+    /** Warns that the broker, rather than a consumer, has dead-lettered a popped message. */
     public void retriesExhausted(GroupId group, Topic topic) {
         warn(
                 "Popped messages of topic '{}' have exceeded retryMaxTimes of group '{}' and are"
-                        + " moved to its dead letters",
+                        + " moved to the group's dead-letter topic",
                 topic.name(),
                 group);
     }
 
-    /** A heartbeat was refused, which RocketMQ's client does not tell the application. */
+    /**
+     * Warns that a heartbeat was refused, because the RocketMQ client does not report this to the
+     * application.
+     */
     public void consumerRefused(String group, String reason) {
         warn(
                 "A consumer cannot join group '{}' and gets no messages: {}",

@@ -23,14 +23,15 @@ import io.mortise.spi.security.Operation;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What every client asks: routes, its settings, and that it is there. */
+/** Implements the gRPC methods that all clients use: routes, settings and heartbeats. */
 record ClientMethods(Services services, Lookups lookups) {
-    static final String NO_LITE_TOPICS = "Mortise has no lite topics";
+    static final String NO_LITE_TOPICS = "Mortise does not support lite topics";
 
     private static final int BATCH_SIZE = 32;
 
     /**
-     * A push consumer that shuts down waits for its poll, so this is shorter than RocketMQ's 20 s.
+     * The long-polling timeout of push consumers. It is shorter than RocketMQ's 20 s, because a
+     * consumer that shuts down waits for its poll.
      */
     private static final long POLL_MILLIS = 5000;
 
@@ -44,7 +45,10 @@ record ClientMethods(Services services, Lookups lookups) {
                                 .toList()));
     }
 
-    /** Every consumer takes from all queues, in FIFO groups too: the broker keeps the order. */
+    /**
+     * Assigns all queues to every consumer. This also applies to FIFO groups, because the broker
+     * enforces the order.
+     */
     void queryAssignment(Request request) {
         var query = Requests.QueryAssignment.read(request.bytes());
         lookups.group(request, query.group());
@@ -55,12 +59,15 @@ record ClientMethods(Services services, Lookups lookups) {
     private record Route(TopicSettings settings, int readQueues, int writeQueues) {}
 
     /**
-     * These clients do not start without a route, so a topic that a send would create has one. The
-     * request does not create it: it may come from a consumer of a deleted topic.
+     * Returns a topic's route. gRPC clients do not start without one, so a topic that a send would
+     * create also has a route. The request does not create the topic, because it may come from a
+     * consumer of a deleted topic.
      */
     private Route route(Request request, Resource resource, Endpoints endpoints) {
         StatusException.require(
-                !endpoints.isEmpty(), Code.ILLEGAL_ACCESS_POINT, "the request names no endpoints");
+                !endpoints.isEmpty(),
+                Code.ILLEGAL_ACCESS_POINT,
+                "the request contains no endpoints");
         String name = resource.fullName();
         Topic topic = services.catalog().find(request.caller(), Operation.DESCRIBE, name);
         if (!resource.namespace().isEmpty()) {
@@ -79,7 +86,10 @@ record ClientMethods(Services services, Lookups lookups) {
         return new Route(TopicSettings.DEFAULT, queues, queues);
     }
 
-    /** The broker is where the client found it, behind whatever proxies and mapped ports. */
+    /**
+     * Describes a queue with the endpoints that the client sent, so that the route works through
+     * proxies and port mappings.
+     */
     private Responses.RoutedQueue queue(Resource name, Route route, int id, Endpoints endpoints) {
         TopicSettings settings = route.settings;
         return new Responses.RoutedQueue(
@@ -117,7 +127,7 @@ record ClientMethods(Services services, Lookups lookups) {
         request.answer(Status.OK);
     }
 
-    /** Takes a client's settings, or its answer to a command. */
+    /** Handles a client's settings or its response to a telemetry command. */
     void telemetry(Request request) {
         Settings said = Settings.read(request.bytes());
         if (said == null) {
@@ -130,11 +140,11 @@ record ClientMethods(Services services, Lookups lookups) {
         StatusException.require(
                 said.type() != ClientType.UNSPECIFIED,
                 Code.UNRECOGNIZED_CLIENT_TYPE,
-                "the settings name no known client type");
+                "the client settings do not specify a known client type");
         StatusException.require(
                 !request.session().client().congested(),
                 Code.TOO_MANY_REQUESTS,
-                "the client has not read the answers that it was sent");
+                "the client has too many unread responses; retry after reading them");
         if (consumes(said.type())) {
             GroupSettings group = services.groups().settings(lookups.group(request, said.group()));
             int attempts = Math.clamp(group.retryMaxTimes() + 1L, 1, Integer.MAX_VALUE);
@@ -162,8 +172,8 @@ record ClientMethods(Services services, Lookups lookups) {
     }
 
     /**
-     * The waits before the retries of a push consumer, by the group's policy or else the delay
-     * levels.
+     * Returns a push consumer's retry delays from the group's retry policy, or from the delay
+     * levels if the policy has none.
      */
     private List<Long> retryMillis(GroupSettings group) {
         List<Long> waits = group.retryMillis();

@@ -31,14 +31,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the broker keeps of one client on one connection. Used on its loop, but as a checker and
- * where a method says otherwise.
+ * The state of one gRPC client on one connection. Confined to the connection's event loop, except
+ * for the transaction checker methods and where a method states otherwise.
  */
 final class ClientSession implements HalfMessages.Checker {
-    /** So many topics of one producer get check-backs. */
+    /** The maximum number of topics for which one producer receives transaction checks. */
     private static final int MAX_TOPICS = 4096;
 
-    /** How long a client has for the answer to a command. */
+    /** The time that a client has to respond to a telemetry command. */
     private static final long ANSWER_SECONDS = 10;
 
     private final Services services;
@@ -47,7 +47,7 @@ final class ClientSession implements HalfMessages.Checker {
     private final String clientId;
     private final Holder holder = new Holder();
 
-    /** The topics whose transactions it is asked about, by their full names. */
+    /** The topics for which the client receives transaction checks, by full name. */
     private final Map<String, Producing> producing = new HashMap<>();
 
     private @Nullable Call telemetry;
@@ -56,12 +56,15 @@ final class ClientSession implements HalfMessages.Checker {
     private volatile long seenNanos;
     private boolean routed;
 
-    /** Of the last command that asked for them, and its number. */
+    /** The result of the latest stack trace command, which {@code nonce} identifies. */
     private CompletableFuture<String> stackTraces = CompletableFuture.completedFuture("");
 
     private long nonce;
 
-    /** The registration is null while nobody could be asked. */
+    /**
+     * A topic that the client produces to. The registration is null while the client has no
+     * telemetry stream.
+     */
     private record Producing(Resource topic, @Nullable Registration registration) {}
 
     ClientSession(Services services, GrpcClient client, Caller caller, String clientId) {
@@ -88,7 +91,7 @@ final class ClientSession implements HalfMessages.Checker {
         return holder;
     }
 
-    /** What it last said of itself. */
+    /** Returns the client's latest settings, or null if none are known. */
     @Nullable Settings settings() {
         return member == null ? null : member.settings();
     }
@@ -98,7 +101,10 @@ final class ClientSession implements HalfMessages.Checker {
         routed = true;
     }
 
-    /** Returns true if the client may have such a route, also from an earlier connection. */
+    /**
+     * Returns true if the client may hold a route to a topic that does not exist yet, possibly from
+     * an earlier connection.
+     */
     boolean expectsTopics() {
         return routed || member != null;
     }
@@ -111,13 +117,16 @@ final class ClientSession implements HalfMessages.Checker {
         return seenNanos;
     }
 
-    /** The same since 1970. Any thread. */
+    /** Returns when the client was last seen, in milliseconds since the epoch. Thread-safe. */
     long seenMillis() {
         return services.clock().wallMillis()
                 - TimeUnit.NANOSECONDS.toMillis(services.clock().nanoTime() - seenNanos);
     }
 
-    /** The client has sent its settings on this call, and takes commands there. */
+    /**
+     * Applies the client's settings and uses the call that carried them as the telemetry stream for
+     * commands.
+     */
     void attach(Call call, Settings said) {
         describe(said);
         telemetry = call;
@@ -131,7 +140,7 @@ final class ClientSession implements HalfMessages.Checker {
         said.topics().forEach(this::produces);
     }
 
-    /** Tools list it by these settings from now on. */
+    /** Updates the settings with which administration tools list the client. */
     void describe(Settings said) {
         long since = member == null ? services.clock().wallMillis() : member.sinceMillis();
         member = new GrpcMember(this, clientId, said, since);
@@ -159,7 +168,8 @@ final class ClientSession implements HalfMessages.Checker {
     }
 
     /**
-     * It is asked about the transactions of that topic, whose name stands in for a producer group.
+     * Registers the client for the topic's transaction checks. The topic name serves as the
+     * producer group.
      */
     void produces(Resource topic) {
         String name = topic.fullName();
@@ -181,7 +191,10 @@ final class ClientSession implements HalfMessages.Checker {
         };
     }
 
-    /** See {@link GrpcMembers.Member#stackTraces}. Who asks meanwhile gets the same. Any thread. */
+    /**
+     * Implements {@link GrpcMembers.Member#stackTraces}. Concurrent callers share one result.
+     * Thread-safe.
+     */
     CompletionStage<String> stackTraces() {
         return CompletableFuture.supplyAsync(this::askForStackTraces, loop())
                 .thenCompose(answer -> answer);
@@ -242,7 +255,10 @@ final class ClientSession implements HalfMessages.Checker {
                         });
     }
 
-    /** The client is gone. Its telemetry stream is left open: clients take its end for a fault. */
+    /**
+     * Releases the state of a client that has left. The telemetry stream stays open, because
+     * clients treat its end as an error.
+     */
     void end() {
         consuming.close();
         holder.releaseAll();

@@ -46,24 +46,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One connection: finds the session of each call, and hands the call to its method. A connection
- * has several sessions behind a proxy that speaks HTTP/2. Used on its loop.
+ * Handles one gRPC connection: finds the session of each call and dispatches the call to its
+ * method. Behind an HTTP/2 proxy, one connection carries several sessions. Confined to the
+ * connection's event loop.
  */
 final class GrpcClient extends ChannelInboundHandlerAdapter implements ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcClient.class);
     private static final AsciiString CLIENT_ID = AsciiString.cached("x-mq-client-id");
     private static final int MAX_SESSIONS = 1024;
 
-    /** Of one stream, while it is not known who sends them. */
+    /** The maximum number of messages on one stream that may wait for authentication. */
     private static final int MAX_UNJUDGED = 4;
 
-    /** Of sends that are not durable yet; those of cancelled calls count, too. */
+    /** The maximum size of sends that are not yet durable, including those of cancelled calls. */
     private static final long MAX_SENDING_BYTES = 64 * 1024 * 1024;
 
-    /** Of a request besides the bodies of its messages. */
+    /** The size allowed for a request in addition to its message bodies. */
     private static final int ENVELOPE_BYTES = 1024 * 1024;
 
-    /** Clients send a heartbeat every 10 s; RocketMQ waits as long. */
+    /** The session timeout, as in RocketMQ. Clients send a heartbeat every 10 s. */
     private static final long SILENCE_SECONDS = 120;
 
     private record SessionKey(Principal principal, String clientId) {}
@@ -85,7 +86,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         this.openedNanos = services.clock().nanoTime();
         this.connection = connection;
         this.login = new Login(services.broker().security(), connection);
-        this.sender = new Sender(services, loop(), () -> {}); // send() bounds what waits
+        this.sender = new Sender(services, loop(), () -> {}); // send() limits the pending bytes
         this.sweeps =
                 loop().scheduleWithFixedDelay(
                                 this::sweep,
@@ -98,7 +99,10 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         return connection.channel().eventLoop();
     }
 
-    /** As {@link Sender#send}; refuses while too many bytes wait for the disk. */
+    /**
+     * Like {@link Sender#send}, but refuses the request while too many bytes are waiting to be
+     * stored.
+     */
     void send(
             Request request,
             String topic,
@@ -108,7 +112,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         StatusException.require(
                 sendingBytes < MAX_SENDING_BYTES,
                 Code.TOO_MANY_REQUESTS,
-                "earlier sends of this connection are not stored yet");
+                "too many bytes sent on this connection are waiting to be stored; retry later");
         long bytes =
                 request.bytes().length
                         + messages.stream().mapToLong(each -> each.body().length).sum();
@@ -147,12 +151,15 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         return (InetSocketAddress) connection.channel().localAddress();
     }
 
-    /** Whether it is too far behind with reading to be sent more messages. */
+    /** Returns true if the client has too many unread responses to be sent more messages. */
     boolean congested() {
         return grpc != null && grpc.congested();
     }
 
-    /** HTTP/2 begins with the first bytes, when it is known whether they come by TLS. */
+    /**
+     * Starts HTTP/2 when the first bytes arrive, because only then is it known whether the client
+     * uses TLS.
+     */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (grpc == null) {
@@ -172,14 +179,14 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("The connection of {} failed", remote(), cause);
+        LOG.debug("The RocketMQ gRPC connection from {} failed", remote(), cause);
         ctx.close();
     }
 
     private CallListener begin(Call call) {
         Consumer<Request> method = methods.find(call.path());
         if (method == null) {
-            call.finish(GrpcStatus.UNIMPLEMENTED, "there is no method " + call.path());
+            call.finish(GrpcStatus.UNIMPLEMENTED, "unknown method " + call.path());
             return _ -> {};
         }
         boolean stream = call.path().equals(Methods.TELEMETRY);
@@ -190,11 +197,13 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
             @Override
             public void message(byte[] bytes) {
                 if (requested && !stream) {
-                    call.finish(GrpcStatus.INVALID_ARGUMENT, "this method takes one request");
+                    call.finish(
+                            GrpcStatus.INVALID_ARGUMENT,
+                            "this method accepts only one request message");
                 } else if (++unjudged > MAX_UNJUDGED) {
                     call.finish(
                             GrpcStatus.RESOURCE_EXHAUSTED,
-                            "too many commands before the first is answered");
+                            "too many commands are waiting for authentication on this stream");
                 } else {
                     requested = true;
                     login.admit(
@@ -211,7 +220,9 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                 if (stream) {
                     call.finish();
                 } else if (!requested) {
-                    call.finish(GrpcStatus.INVALID_ARGUMENT, "the call has no request");
+                    call.finish(
+                            GrpcStatus.INVALID_ARGUMENT,
+                            "the call ended without a request message");
                 }
             }
         };
@@ -237,7 +248,9 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         } catch (RuntimeException failure) {
             Status status = StatusException.statusOf(failure);
             call.send(Responses.status(status));
-            if (call.path().equals(Methods.TELEMETRY)) { // where clients look at no status of ours
+            if (call.path()
+                    .equals(Methods.TELEMETRY)) { // Clients ignore the RocketMQ status on this
+                // stream, so set the gRPC status too.
                 boolean denied =
                         status.code() == Code.UNAUTHORIZED || status.code() == Code.FORBIDDEN;
                 call.finish(
@@ -259,7 +272,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
             StatusException.require(
                     sessions.size() < MAX_SESSIONS,
                     Code.TOO_MANY_REQUESTS,
-                    "one connection has at most " + MAX_SESSIONS + " clients");
+                    "a connection can serve at most " + MAX_SESSIONS + " clients");
             if (!sessions.isEmpty()) {
                 services.admit("another client on this connection");
             }
@@ -281,13 +294,13 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         return session;
     }
 
-    /** A client has said goodbye. */
+    /** Removes and ends a client's session. */
     void end(ClientSession session) {
         sessions.values().remove(session);
         session.end();
     }
 
-    /** Ends the sessions of silent clients, and renews the leases of the others. */
+    /** Ends the sessions that have timed out, and renews the leases of the others. */
     private void sweep() {
         long now = services.clock().nanoTime();
         for (ClientSession each : List.copyOf(sessions.values())) {
@@ -303,7 +316,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         }
     }
 
-    /** Closes the connection if one of these acts on it. */
+    /** Closes the connection if one of the revoked principals has a session on it. */
     void revoked(Set<Principal> principals) {
         login.forget();
         if (sessions.keySet().stream().anyMatch(key -> principals.contains(key.principal))) {
@@ -311,13 +324,16 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         }
     }
 
-    /** Has the client begin its next calls on a new connection, and closes this one soon. */
+    /**
+     * Sends GOAWAY, so that the client starts further calls on a new connection, and closes this
+     * one shortly afterwards.
+     */
     void goAway() {
         List.copyOf(sessions.values()).forEach(ClientSession::endTelemetry);
         connection.channel().close();
     }
 
-    /** The connection is closed. */
+    /** Releases all sessions after the connection has closed. */
     void closed() {
         sweeps.cancel(false);
         sessions.values().forEach(ClientSession::end);
@@ -353,11 +369,11 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
 
     @Override
     public void disconnect(String reason) {
-        LOG.debug("The connection of {} is closed: {}", remote(), reason);
+        LOG.debug("Closing the RocketMQ gRPC connection from {}: {}", remote(), reason);
         connection
                 .channel()
                 .pipeline()
                 .context(this)
-                .close(); // past HTTP/2, which would let calls end first
+                .close(); // bypasses the HTTP/2 handler, which would wait for calls to end
     }
 }

@@ -35,14 +35,14 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Messages of gRPC to those that remoting has too, and back: system properties are named properties
- * there.
+ * Converts between gRPC messages and the message model shared with remoting, in which system
+ * properties are named properties.
  */
 final class GrpcMapping {
     private static final String BORN_HOST = "__BORNHOST";
     private static final String TRACE_CONTEXT = "TRACE_CONTEXT";
 
-    /** What the broker or remoting's clients give a meaning to. */
+    /** The property names that have a meaning to the broker or to remoting clients. */
     private static final Set<String> SYSTEM =
             Set.of(
                     Properties.KEYS,
@@ -86,7 +86,9 @@ final class GrpcMapping {
 
     private GrpcMapping() {}
 
-    /** A topic that was given no type takes every one. */
+    /**
+     * Returns the message types that a topic accepts. A topic without a type accepts all of them.
+     */
     static List<MessageType> acceptedTypes(TopicSettings topic) {
         return switch (topic.messageType()) {
             case "UNSPECIFIED", "MIXED" -> EVERY_TYPE;
@@ -95,15 +97,15 @@ final class GrpcMapping {
     }
 
     /**
-     * What a producer's message is by its properties; throws if they contradict each other or the
-     * type it claims.
+     * Derives a message's type from its properties. Throws if they conflict with each other or with
+     * the declared type.
      */
     static MessageType typeOf(Message message) {
         MessageType claimed = message.type();
         require(
                 claimed != MessageType.LITE && claimed != MessageType.PRIORITY,
                 Code.NOT_IMPLEMENTED,
-                "Mortise has no lite topics and no priority messages");
+                "Mortise does not support lite topics or priority messages");
         boolean fifo = !message.group().isEmpty();
         boolean delayed = message.deliveryMillis() >= 0;
         MessageType type =
@@ -115,12 +117,16 @@ final class GrpcMapping {
         require(
                 !(fifo && delayed) && (claimed == type || claimed == MessageType.UNSPECIFIED),
                 Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-                "a message group goes with the type FIFO and a delivery timestamp with DELAY, and"
-                        + " no other way");
+                "the message type conflicts with its properties: only FIFO messages have a message"
+                        + " group, only DELAY messages have a delivery timestamp, and each requires"
+                        + " it");
         return type;
     }
 
-    /** Checks a producer's message; its body may have {@code mostBytes} once it is decompressed. */
+    /**
+     * Validates and converts a producer's message. Decompression stops once the body exceeds {@code
+     * mostBytes}; the caller checks the size.
+     */
     static RocketMessage fromClient(
             Message message, InetSocketAddress from, long nowMillis, int mostBytes) {
         check(message);
@@ -156,19 +162,22 @@ final class GrpcMapping {
     }
 
     private static void check(Message message) {
-        require(!message.body().isEmpty(), Code.MESSAGE_BODY_EMPTY, "a message has a body");
+        require(
+                !message.body().isEmpty(),
+                Code.MESSAGE_BODY_EMPTY,
+                "the message body must not be empty");
         require(
                 !message.id().isBlank() && plain(message.id()),
                 Code.ILLEGAL_MESSAGE_ID,
-                "a message id is not blank and has no control character");
+                "the message id must not be blank or contain control characters");
         require(
                 plain(message.tag()) && message.tag().indexOf('|') < 0,
                 Code.ILLEGAL_MESSAGE_TAG,
-                "a tag is not blank and has no | and no control character");
+                "the message tag must not be blank or contain | or control characters");
         require(
                 plain(message.group()) && ByteBufUtil.utf8Bytes(message.group()) <= MAX_GROUP_BYTES,
                 Code.ILLEGAL_MESSAGE_GROUP,
-                "a message group is not blank, has no control character and at most "
+                "the message group must not be blank, contain control characters or exceed "
                         + MAX_GROUP_BYTES
                         + " bytes");
         long bytes = ByteBufUtil.utf8Bytes(message.tag());
@@ -176,33 +185,33 @@ final class GrpcMapping {
             require(
                     plain(key),
                     Code.ILLEGAL_MESSAGE_KEY,
-                    "a key is not blank and has no control character");
+                    "a message key must not be blank or contain control characters");
             bytes += ByteBufUtil.utf8Bytes(key);
         }
         for (Map.Entry<String, String> each : message.userProperties().entrySet()) {
             if (SYSTEM.contains(each.getKey())) {
                 throw new StatusException(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                        "the property " + each.getKey() + " is the system's");
+                        "the property " + each.getKey() + " is reserved as a system property");
             }
             require(
                     Properties.expressible(each.getKey(), each.getValue()),
                     Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
-                    "a property has a name, and no U+0001 or U+0002");
+                    "a message property must have a name and must not contain U+0001 or U+0002");
             bytes += ByteBufUtil.utf8Bytes(each.getKey()) + ByteBufUtil.utf8Bytes(each.getValue());
         }
         require(
                 message.userProperties().size() <= MAX_USER_PROPERTIES
                         && bytes <= MAX_PROPERTY_BYTES,
                 Code.MESSAGE_PROPERTIES_TOO_LARGE,
-                "a message has at most "
+                "a message can have at most "
                         + MAX_USER_PROPERTIES
-                        + " properties, with tag and keys "
+                        + " properties, and its properties, tag and keys together must not exceed "
                         + MAX_PROPERTY_BYTES
                         + " bytes");
     }
 
-    /** Whether a text is absent, or has something to show and no control character. */
+    /** Returns true if the string is empty, or is not blank and has no control characters. */
     private static boolean plain(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isISOControl(text.charAt(i))) {
@@ -218,7 +227,10 @@ final class GrpcMapping {
         }
     }
 
-    /** Some clients mean zlib by GZIP. Gives one byte too many of a body that is too large. */
+    /**
+     * Decompresses a gzip or zlib body; some clients declare zlib as GZIP. Returns {@code mostBytes
+     * + 1} bytes if the body is too large.
+     */
     private static byte[] inflate(ByteString body, int mostBytes) {
         boolean gzip = body.byteAt(0) == 0x1F;
         try (InputStream in =
@@ -228,14 +240,15 @@ final class GrpcMapping {
             return in.readNBytes(mostBytes + 1);
         } catch (IOException broken) {
             throw new StatusException(
-                    Code.MESSAGE_CORRUPTED, "the body is not in the encoding GZIP");
+                    Code.MESSAGE_CORRUPTED,
+                    "the message body declares the encoding GZIP but cannot be decompressed");
         }
     }
 
     /**
-     * A message of any protocol as a client of gRPC sees it.
+     * Converts a message of any protocol for a gRPC client.
      *
-     * @param otherwiseId for one that has no id of its own
+     * @param otherwiseId supplies the id if the message has none
      */
     static Message toClient(
             Resource topic, int partition, RocketMessage message, Supplier<String> otherwiseId) {
@@ -272,7 +285,7 @@ final class GrpcMapping {
                 partition);
     }
 
-    /** What goes with a message that is not popped. */
+    /** Returns the delivery metadata of a message that is not delivered by POP. */
     static Message.Stored stored(RocketMessage message, long offset, long storeMillis) {
         return stored(message, offset, storeMillis, 0, "", -1);
     }
@@ -306,7 +319,7 @@ final class GrpcMapping {
                 properties.getOrDefault(Popped.DEAD_MESSAGE_ID, ""));
     }
 
-    /** A message of a topic's log as a part of an answer. */
+    /** Encodes a message from a topic's log as one part of a streamed response. */
     static byte[] response(
             Request request,
             Resource name,

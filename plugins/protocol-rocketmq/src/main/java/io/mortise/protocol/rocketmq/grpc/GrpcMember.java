@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** A client's settings in the words of remoting's tools, as RocketMQ's proxy puts them. */
+/** Presents a gRPC client's settings to remoting tools in the same way as RocketMQ's proxy. */
 record GrpcMember(ClientSession session, String clientId, Settings settings, long sinceMillis)
         implements GrpcMembers.Member {
     @Override
@@ -30,7 +30,9 @@ record GrpcMember(ClientSession session, String clientId, Settings settings, lon
         return settings.language();
     }
 
-    /** These clients' releases have no number in remoting, so it is the broker's. */
+    /**
+     * Returns the broker's version, because gRPC client releases have no remoting version number.
+     */
     @Override
     public int version() {
         return Frames.VERSION;

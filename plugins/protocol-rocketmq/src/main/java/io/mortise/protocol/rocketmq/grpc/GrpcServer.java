@@ -15,7 +15,7 @@ import io.netty.channel.Channel;
 
 import java.util.function.Consumer;
 
-/** The listener of gRPC and its connections, for one run of the plugin. Any thread. */
+/** Owns the gRPC listener and its connections for one plugin instance. Thread-safe. */
 public final class GrpcServer implements Registration {
     private static final ListenerSpec LISTENER =
             new ListenerSpec("rocketmq-grpc", 8081, Detector.ANY, 30);

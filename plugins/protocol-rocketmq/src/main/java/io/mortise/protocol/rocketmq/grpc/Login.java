@@ -23,8 +23,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds out who makes each call of one connection: by the signature in its headers, else it is
- * anonymous. Calls are let through in their order. Used on the loop.
+ * Authenticates each call of one gRPC connection by the signature in its headers. A call without a
+ * signature is anonymous. Calls are admitted in arrival order. Confined to the connection's event
+ * loop.
  */
 final class Login {
     private static final AsciiString AUTHORIZATION = AsciiString.cached("authorization");
@@ -34,7 +35,10 @@ final class Login {
                     "MQv2-HMAC-SHA1 +Credential=([^,/]++)[^,]*+, *+SignedHeaders=[^,]*+,"
                             + " *+Signature=(\\p{XDigit}{40})");
 
-    /** The clients for Python and Go sign even without an access key. */
+    /**
+     * Matches a signature without an access key, which the Python and Go clients send when they
+     * have no credentials.
+     */
     private static final Pattern NO_ACCESS_KEY = Pattern.compile("MQv2-HMAC-SHA1 +Credential=[,/]");
 
     private record Waiting(Call call, Security.AuthenticationCallback callback) {}
@@ -44,7 +48,7 @@ final class Login {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private boolean asking;
 
-    // Of the last call that was let through.
+    // The cached result and credentials of the last authenticated call.
     private @Nullable Admission admission;
     private String authorization = "";
     private String dateTime = "";
@@ -57,7 +61,8 @@ final class Login {
     }
 
     /**
-     * Tells {@code callback} on the loop, perhaps at once; not if the call ends before its turn.
+     * Authenticates a call and invokes {@code callback} on the event loop, possibly immediately.
+     * The callback is not invoked if the call ends before its turn.
      */
     void admit(Call call, Security.AuthenticationCallback callback) {
         waiting.removeIf(each -> each.call.ended());
@@ -65,7 +70,7 @@ final class Login {
         goOn();
     }
 
-    /** The next call is judged anew. */
+    /** Clears the cached result, so that the next call is authenticated again. */
     void forget() {
         admission = null;
         accessKey = "";
@@ -94,7 +99,7 @@ final class Login {
                     null,
                     new Refusal(
                             Reason.BAD_CREDENTIALS,
-                            "the header authorization is no MQv2-HMAC-SHA1 signature"));
+                            "the authorization header is not a valid MQv2-HMAC-SHA1 signature"));
             return;
         }
         String user = shown.isEmpty() ? "" : signed.group(1);
@@ -127,7 +132,7 @@ final class Login {
         }
     }
 
-    /** Holds other calls back until the kernel has answered. */
+    /** Wraps a callback so that other calls wait until the kernel has responded. */
     private Security.AuthenticationCallback later(Security.AuthenticationCallback callback) {
         asking = true;
         return (admitted, refusal) -> {

@@ -15,9 +15,12 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
-/** Finds what consumers' requests name, if the rules allow it; throws otherwise. Any thread. */
+/**
+ * Resolves the groups, topics and filters in consumer requests. Throws if they are invalid or not
+ * authorized. Thread-safe.
+ */
 record Lookups(Services services) {
-    /** Answers are sent this long before a call's deadline. */
+    /** Responses are sent this long before a call's deadline. */
     private static final long MARGIN_MILLIS = 500;
 
     GroupId group(Request request, Resource group) {
@@ -41,14 +44,17 @@ record Lookups(Services services) {
         }
     }
 
-    /** How long a request for messages may wait; {@code askedMillis} is -1 if it did not say. */
+    /**
+     * Returns how long a request may wait for messages. {@code askedMillis} is -1 if the request
+     * has no polling timeout.
+     */
     static long waitMillis(Request request, long askedMillis) {
         StatusException.require(
                 askedMillis >= -1, Code.ILLEGAL_POLLING_TIME, "long_polling_timeout is negative");
         StatusException.require(
                 !request.session().client().congested(),
                 Code.TOO_MANY_REQUESTS,
-                "the client has not read the answers that it was sent");
+                "the client has too many unread responses; retry after reading them");
         long left = request.call().timeoutMillis() - MARGIN_MILLIS;
         return Math.clamp(
                 askedMillis < 0 ? left : Math.min(askedMillis, left), 0, Poll.MAX_WAIT_MILLIS);

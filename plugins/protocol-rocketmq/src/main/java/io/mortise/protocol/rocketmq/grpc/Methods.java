@@ -13,11 +13,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The methods of the service, by path. Each runs on its call's loop, and answers or throws. */
+/**
+ * Maps request paths to the methods of the gRPC service. Each method runs on its call's event loop
+ * and either responds or throws.
+ */
 final class Methods {
     private static final String SERVICE = "/apache.rocketmq.v2.MessagingService/";
 
-    /** The one method whose requests are a stream. */
+    /** The path of the only method with a request stream. */
     static final String TELEMETRY = SERVICE + "Telemetry";
 
     private final Map<String, Consumer<Request>> byPath = new HashMap<>();

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** What push consumers and simple consumers ask. */
+/** Implements the gRPC methods of push consumers and simple consumers. */
 record PopMethods(Services services, Lookups lookups, PopQueues pop) {
     static final Status NO_MESSAGE = new Status(Code.MESSAGE_NOT_FOUND, "no new message");
 
@@ -36,8 +36,8 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
     private static final Status STALE =
             new Status(
                     Code.INVALID_RECEIPT_HANDLE,
-                    "the receipt handle is none of this group and topic, or its message became"
-                            + " visible again");
+                    "the receipt handle is not valid for this group and topic, or its message"
+                            + " became visible again");
 
     void receive(Request request) {
         var receive = Requests.ReceiveMessage.read(request.bytes());
@@ -57,7 +57,7 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
             awaitTopic(request, receive, waitMillis);
             return;
         }
-        require(receive.batchSize() > 0, Code.BAD_REQUEST, "batch_size is at least 1");
+        require(receive.batchSize() > 0, Code.BAD_REQUEST, "batch_size must be at least 1");
         if (!receive.autoRenew()) {
             checkInvisible(receive.invisibleMillis(), 1);
         }
@@ -78,7 +78,9 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
         pop.poll(group, topic, false, poll);
     }
 
-    /** To a consumer, a topic that the first send will create is an empty topic. */
+    /**
+     * Waits for a topic that the first send will create. Until then, the consumer sees it as empty.
+     */
     private void awaitTopic(Request request, Requests.ReceiveMessage receive, long waitMillis) {
         Runnable retry =
                 () -> {
@@ -129,7 +131,7 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
         if (millis < least || millis > Poll.MAX_INVISIBLE_MILLIS) {
             throw new StatusException(
                     Code.ILLEGAL_INVISIBLE_TIME,
-                    "invisible_duration is from " + least + " ms to 12 h");
+                    "invisible_duration must be from " + least + " ms to 12 h");
         }
     }
 
@@ -137,7 +139,7 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
         var ack = Requests.AckMessage.read(request.bytes());
         GroupId group = lookups.group(request, ack.group());
         Topic topic = lookups.readable(request, ack.topic());
-        require(!ack.entries().isEmpty(), Code.BAD_REQUEST, "the request has no entry");
+        require(!ack.entries().isEmpty(), Code.BAD_REQUEST, "the request contains no entries");
         List<CompletableFuture<Boolean>> results = new ArrayList<>();
         for (Requests.Handle entry : ack.entries()) {
             Receipt receipt = Receipt.parse(entry.receiptHandle());
@@ -182,8 +184,8 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
     }
 
     /**
-     * Clients try again for ever unless they hear OK, so a message that is theirs no more is no
-     * fault.
+     * Moves a message to the dead-letter topic. Responds with OK even if the client no longer holds
+     * the message, because clients retry indefinitely otherwise.
      */
     void forwardToDeadLetters(Request request) {
         var forward = Requests.ForwardToDeadLetterQueue.read(request.bytes());

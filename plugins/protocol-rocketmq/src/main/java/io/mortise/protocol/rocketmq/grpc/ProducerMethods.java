@@ -21,12 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** What producers ask. */
+/** Implements the gRPC methods of producers. */
 record ProducerMethods(Services services) {
-    /** Several messages are stored together or not at all, in the queue of the first. */
+    /** Stores the request's messages atomically in the queue of the first message. */
     void send(Request request) {
         List<Message> messages = Requests.SendMessage.read(request.bytes()).messages();
-        require(!messages.isEmpty(), Code.MESSAGE_CORRUPTED, "the request has no message");
+        require(!messages.isEmpty(), Code.MESSAGE_CORRUPTED, "the request contains no messages");
         Message first = messages.getFirst();
         String name = first.topic().fullName();
         Topic topic = services.catalog().find(request.caller(), Operation.WRITE, name);
@@ -36,14 +36,15 @@ record ProducerMethods(Services services) {
                 && !GrpcMapping.acceptedTypes(services.catalog().settings(topic)).contains(type)) {
             throw new StatusException(
                     Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE,
-                    "topic '%s' takes messages of type %s, not %s"
+                    "topic '%s' accepts only messages of type %s, not %s"
                             .formatted(
                                     name, services.catalog().settings(topic).messageType(), type));
         }
         if (type == MessageType.TRANSACTION) {
             request.session().produces(first.topic());
         }
-        // Clients hash a message group each in their own way; the broker's choice is one for all.
+        // Each client hashes message groups differently, so the broker chooses the queue for FIFO
+        // messages.
         int queueId =
                 type == MessageType.FIFO
                                 || topic == null
@@ -73,11 +74,11 @@ record ProducerMethods(Services services) {
                             && each.group().equals(first.group())
                             && GrpcMapping.typeOf(each) == type,
                     Code.MESSAGE_CORRUPTED,
-                    "the messages of one request have one topic, type and message group");
+                    "all messages of a request must have the same topic, type and message group");
             if (each.deliveryMillis() - now > services.settings().maxDelayMillis()) {
                 throw new StatusException(
                         Code.ILLEGAL_DELIVERY_TIME,
-                        "the longest delay is "
+                        "the delivery time exceeds the maximum delay of "
                                 + services.settings().maxDelayMillis() / 1000
                                 + " s (timerMaxDelaySec)");
             }
@@ -87,7 +88,7 @@ record ProducerMethods(Services services) {
             if (room < 0) {
                 throw new StatusException(
                         Code.MESSAGE_BODY_TOO_LARGE,
-                        "a request has bodies of at most "
+                        "the message bodies of a request must not exceed "
                                 + services.settings().maxMessageBytes()
                                 + " bytes (maxMessageSize)");
             }
@@ -119,12 +120,13 @@ record ProducerMethods(Services services) {
         require(
                 end.transactionId().matches("[0-9]{1,18}"),
                 Code.INVALID_TRANSACTION_ID,
-                "that is no transaction id of this broker");
+                "the transaction id was not issued by this broker");
         if (!end.commit() && !end.rollback()) {
-            request.answer(Status.OK); // the producer is asked again
+            request.answer(Status.OK); // the transaction will be checked again
             return;
         }
-        // As in RocketMQ it is no fault to come second: a check-back may have decided meanwhile.
+        // As in RocketMQ, ending a transaction twice is not an error: a transaction check may
+        // already have decided it.
         request.answer(
                 services.halfMessages()
                         .end(

@@ -23,7 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One PullMessage, until it has messages or its time is up. Used on its loop. */
+/**
+ * A PullMessage call, which lasts until it finds messages or times out. Confined to the call's
+ * event loop.
+ */
 final class PullCall implements Records.Visitor {
     private static final int MAX_BYTES = 1024 * 1024;
 
@@ -121,7 +124,7 @@ final class PullCall implements Records.Visitor {
         if (refusal != null && found.isEmpty()) {
             request.answer(StatusException.statusOf(refusal));
         } else {
-            request.loop().execute(this::goOn); // others get their turn between two reads
+            request.loop().execute(this::goOn); // lets other tasks run between reads
         }
     }
 }

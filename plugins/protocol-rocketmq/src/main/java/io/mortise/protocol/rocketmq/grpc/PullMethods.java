@@ -15,18 +15,21 @@ import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 
-/** Reading by offset, with the offsets that remoting's consumers of the same group have. */
+/**
+ * Implements the gRPC methods that read by offset. Offsets are shared with the remoting consumers
+ * of the same group.
+ */
 record PullMethods(Services services, Lookups lookups) {
     void pull(Request request) {
         var pull = Requests.PullMessage.read(request.bytes());
         services.groups().requireConsuming(lookups.group(request, pull.group()));
         Partition partition = partition(request, pull.queue());
-        require(pull.batchSize() > 0, Code.BAD_REQUEST, "batch_size is at least 1");
+        require(pull.batchSize() > 0, Code.BAD_REQUEST, "batch_size must be at least 1");
         if (pull.offset() < partition.logStartOffset()
                 || pull.offset() > partition.highWatermark()) {
             throw new StatusException(
                     Code.ILLEGAL_OFFSET,
-                    "the queue has the offsets %d to %d"
+                    "the offset is outside the queue's range of %d to %d"
                             .formatted(partition.logStartOffset(), partition.highWatermark()));
         }
         Filter filter = lookups.filter(pull.filter());
@@ -38,7 +41,7 @@ record PullMethods(Services services, Lookups lookups) {
         var update = Requests.GroupOffset.read(request.bytes());
         GroupId group = lookups.group(request, update.group());
         Topic topic = lookups.readable(request, update.queue().topic());
-        require(update.offset() >= 0, Code.ILLEGAL_OFFSET, "an offset is not negative");
+        require(update.offset() >= 0, Code.ILLEGAL_OFFSET, "the offset must not be negative");
         services.offsets().admit(group, topic);
         services.offsets().commit(group, topic, update.queue().id(), update.offset());
         request.answer(services.offsets().durable().thenApply(_ -> Responses.status(Status.OK)));
@@ -85,7 +88,7 @@ record PullMethods(Services services, Lookups lookups) {
             }
             default ->
                     throw new StatusException(
-                            Code.BAD_REQUEST, "there is no policy " + query.policy());
+                            Code.BAD_REQUEST, "unknown offset query policy " + query.policy());
         }
     }
 

@@ -11,11 +11,11 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A call whose client is known, with the one message that it sent. Used on its loop.
+ * One request message of an authenticated call. Confined to the call's event loop.
  *
- * @param session of the client on this connection
+ * @param session the client's session on this connection
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 record Request(Call call, byte[] bytes, ClientSession session) {
     Caller caller() {
         return session.caller();
@@ -34,7 +34,10 @@ record Request(Call call, byte[] bytes, ClientSession session) {
         answer(Responses.status(status));
     }
 
-    /** Answers with what a stage of any thread brings, or with the status of its failure. */
+    /**
+     * Responds with the stage's result, or with the status of its failure. The stage may complete
+     * on any thread.
+     */
     void answer(CompletionStage<byte[]> response) {
         response.whenComplete(
                 (done, failure) -> {

@@ -11,7 +11,10 @@ import io.mortise.spi.Remedy;
 
 import java.util.concurrent.CompletionException;
 
-/** Ends a request with a status of the protocol's own. It has no stack trace: it is no bug. */
+/**
+ * Ends a request with a RocketMQ status code. It has no stack trace, because it does not indicate a
+ * bug.
+ */
 final class StatusException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -28,7 +31,7 @@ final class StatusException extends RuntimeException {
         }
     }
 
-    /** What a client is told of any failure. */
+    /** Converts a failure to the status that is sent to the client. */
     static Status statusOf(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return switch (cause) {

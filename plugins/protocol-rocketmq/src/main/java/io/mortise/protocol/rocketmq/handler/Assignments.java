@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Rebalancing by the broker, for consumers that ask for it, and whether a group pulls or pops a
- * topic.
+ * Performs broker-side rebalancing for consumers that request it, and stores whether a group
+ * consumes a topic in PULL or POP mode.
  */
 final class Assignments implements Registration {
     private static final String POP = "POP";
@@ -32,7 +32,7 @@ final class Assignments implements Registration {
     private final Remoting remoting;
     private final Services services;
 
-    /** Has an entry for each group and topic that pops. */
+    /** Contains an entry for each group and topic in POP mode. */
     private final DefinitionTable<String> modes;
 
     Assignments(Remoting remoting) {
@@ -52,7 +52,10 @@ final class Assignments implements Registration {
         return group + "/" + topic;
     }
 
-    /** Consumers that pop share all queues, whatever {@code popShareQueueNum} says. */
+    /**
+     * Sets a group's mode for a topic. POP consumers share all queues, regardless of {@code
+     * popShareQueueNum}.
+     */
     void setMode(Request request) {
         Fields body = request.json();
         String name = Names.checkGroup(body.text("consumerGroup"));
@@ -69,7 +72,8 @@ final class Assignments implements Registration {
                             && (!mode.equals(POP) || topic.startsWith(Names.RETRY))) {
                         throw new RefusedException(
                                 Reason.INVALID_REQUEST,
-                                "the mode is PULL, or POP for any but a retry topic");
+                                "the mode must be PULL or POP, and POP is not allowed for a retry"
+                                        + " topic");
                     }
                     return modes.put(
                             key(new GroupId(request.caller().tenant(), name), topic),
@@ -106,7 +110,9 @@ final class Assignments implements Registration {
                                 .toList()));
     }
 
-    /** One member's queues, as the clients' own strategies of these names deal them out. */
+    /**
+     * Returns one member's queue ids, allocated as by the client-side strategy of the same name.
+     */
     private IntStream share(GroupId group, Fields body, int queues) {
         List<String> members =
                 remoting.clients().consumers(group).stream()
@@ -119,8 +125,8 @@ final class Assignments implements Registration {
         if (!strategy.equals("AVG") && !strategy.equals("AVG_BY_CIRCLE")) {
             throw new RefusedException(
                     Reason.UNSUPPORTED,
-                    "the broker rebalances by AVG or AVG_BY_CIRCLE; for others, set"
-                            + " clientRebalance");
+                    "broker-side rebalancing supports only AVG and AVG_BY_CIRCLE; for other"
+                            + " strategies, set clientRebalance");
         } else if (index < 0) {
             return IntStream.empty();
         } else if (strategy.equals("AVG_BY_CIRCLE")) {

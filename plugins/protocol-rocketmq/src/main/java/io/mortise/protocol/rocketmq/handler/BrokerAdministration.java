@@ -35,11 +35,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
-/** mqadmin's requests about the broker itself. */
+/** Handles mqadmin requests for the broker's configuration and statistics. */
 final class BrokerAdministration {
     /**
-     * Figures of RocketMQ's thread pools and store that have no counterpart here. rocketmq-exporter
-     * reports nothing if one is missing, so they are 0.
+     * Statistics of RocketMQ's thread pools and store that have no equivalent in Mortise. They are
+     * reported as 0, because rocketmq-exporter exports nothing if one is missing.
      */
     private static final List<String> NOT_APPLICABLE =
             List.of(
@@ -69,7 +69,7 @@ final class BrokerAdministration {
     private final Statistics statistics;
     private final long bootMillis;
 
-    // Written by the one task that calls sample.
+    // Written only by the task that calls sample().
     private volatile Morning today;
     private volatile Morning yesterday;
 
@@ -103,7 +103,7 @@ final class BrokerAdministration {
                 table -> request.replyJson(Map.of("table", table)));
     }
 
-    /** Asks the file system, so it may block. */
+    /** Collects the runtime statistics. May block, because it queries the file system. */
     private Map<String, Object> figures(TenantId tenant) {
         Map<String, Object> table = new TreeMap<>();
         NOT_APPLICABLE.forEach(name -> table.put(name, 0));
@@ -143,7 +143,8 @@ final class BrokerAdministration {
     private void addDeliveries(Map<String, Object> table) {
         Meter found = statistics.deliveries();
         table.put("getTransferredTps", tps(Meter.Counts::messages, found));
-        table.put("getTransferedTps", table.get("getTransferredTps")); // as 4.x spells it
+        table.put(
+                "getTransferedTps", table.get("getTransferredTps")); // the spelling of RocketMQ 4.x
         table.put("getFoundTps", tps(Meter.Counts::requests, found));
         table.put("getMissTps", tps(Meter.Counts::requests, statistics.emptyPulls()));
         table.put("getTotalTps", tps(Meter.Counts::requests, found, statistics.emptyPulls()));
@@ -188,7 +189,7 @@ final class BrokerAdministration {
                         free / GIB));
         table.put("commitLogMaxOffset", storedBytes(tenant));
         table.put("remainHowManyDataToFlush", "0 B");
-        table.put("earliestMessageTimeStamp", -1); // unknown: it would take a read of every log
+        table.put("earliestMessageTimeStamp", -1); // unknown: it would require reading every log
     }
 
     private long storedBytes(TenantId tenant) {
@@ -202,7 +203,7 @@ final class BrokerAdministration {
                 .sum();
     }
 
-    /** Answers with the sums and rates of the last minute, hour and day. */
+    /** Responds with the sums and rates of the last minute, hour and day. */
     void rates(Request request) {
         String name = request.fields().text("statsName");
         Meter meter = meter(request.caller(), name, request.fields().text("statsKey"));
@@ -228,7 +229,8 @@ final class BrokerAdministration {
             case "GROUP_GET_NUMS", "GROUP_GET_SIZE", "SNDBCK_PUT_NUMS" -> {
                 int at = key.indexOf('@');
                 if (at < 0) {
-                    throw new MalformedException("the field 'statsKey' is not TOPIC@GROUP");
+                    throw new MalformedException(
+                            "the field 'statsKey' must have the form TOPIC@GROUP");
                 }
                 String group = Names.checkGroup(key.substring(at + 1));
                 caller.require(Operation.DESCRIBE, ResourceType.GROUP, group);

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** mqadmin's requests about the clients that are connected. */
+/** Handles mqadmin requests about connected clients. */
 final class ClientAdministration {
     private final Remoting remoting;
     private final Services services;
@@ -145,8 +145,8 @@ final class ClientAdministration {
     }
 
     /**
-     * The answer has the client's settings and, if asked for, its threads: for who may read in the
-     * group.
+     * Responds with a consumer's settings and, if requested, its stack traces. Requires READ
+     * permission on the group.
      */
     void runningInfo(Request request) {
         GroupId group = Remoting.group(request, Operation.READ, "consumerGroup");
@@ -169,7 +169,10 @@ final class ClientAdministration {
                                 request.fields().flag("jstackEnable", false)));
     }
 
-    /** Such a client tells only of its threads; the rest is from its settings. */
+    /**
+     * Responds for a gRPC client, which reports only its stack traces. The other values come from
+     * its settings.
+     */
     private static void runningInfo(Request request, GrpcMembers.Member member) {
         request.after(
                 request.fields().flag("jstackEnable", false)
@@ -195,8 +198,8 @@ final class ClientAdministration {
         if (!(member(request, group) instanceof Member member)) {
             throw new Rejection(
                     ResponseCode.SYSTEM_ERROR,
-                    "a client of gRPC cannot be handed a message: send it again, or reset the"
-                            + " group's offset");
+                    "a message cannot be pushed directly to a gRPC client: send it again, or reset"
+                            + " the group's offset");
         }
         String id = request.fields().text("msgId");
         relay(

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** mqadmin's requests about the settings of consumer groups. */
+/** Handles mqadmin requests that read, change or delete consumer group settings. */
 final class GroupAdministration {
     private final Remoting remoting;
     private final Groups groups;
@@ -46,12 +46,12 @@ final class GroupAdministration {
         var group =
                 new GroupId(request.caller().tenant(), Names.checkGroup(config.text("groupName")));
         GroupSettings settings = GroupSettings.of(config);
-        var _ = settings.retryMillis(); // fails now rather than for each consumer that starts
+        var _ = settings.retryMillis(); // rejects an invalid policy now, not when consumers start
         if (config.integer("retryQueueNums", 1) != 1
                 || !config.object("attributes").values().isEmpty()) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "a group of Mortise has one retry queue and no attributes");
+                    "Mortise supports only groups with one retry queue and no attributes");
         }
         return remoting.audit(
                 request,

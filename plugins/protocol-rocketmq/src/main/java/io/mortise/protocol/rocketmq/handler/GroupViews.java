@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** RocketMQ's consumer groups for the broker's own administration. Any thread. */
+/** Exposes RocketMQ consumer groups to Mortise's own administration interfaces. Thread-safe. */
 public final class GroupViews implements ConsumerGroupChanges {
     private final Remoting remoting;
     private final Services services;

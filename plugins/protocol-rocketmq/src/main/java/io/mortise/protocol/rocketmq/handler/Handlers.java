@@ -13,7 +13,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Which handler serves which request. Filled before the listener opens, and read by every loop. */
+/**
+ * Dispatches remoting requests by request code. The table is filled before the listener opens and
+ * is then read by all event loops.
+ */
 public final class Handlers implements Handler, Registration {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -145,7 +148,7 @@ public final class Handlers implements Handler, Registration {
     public void handle(Request request) {
         int code = request.command().code();
         if (code != RequestCode.GET_ROUTEINFO_BY_TOPIC) {
-            request.caller(); // refuses who was not let in
+            request.caller(); // throws if the client is not authenticated
         }
         Handler handler = byCode.get(code);
         if (handler == null) {
@@ -158,31 +161,31 @@ public final class Handlers implements Handler, Registration {
 
     private static String whyNot(int code) {
         if ((code >= 3001 && code <= 3010) || (code >= 50 && code <= 54)) {
-            return "users and rules are those of every protocol; see 'mortise user' and 'mortise"
-                    + " acl'";
+            return "users and ACL rules are shared by all protocols; see 'mortise user' and"
+                    + " 'mortise acl'";
         } else if ((code >= 901 && code <= 1018)
                 || code == 103
                 || code == 104
                 || code == 217
                 || code == 322) {
-            return "it is its own name server, and has no slaves and no controller";
+            return "Mortise is its own name server, and has no slaves and no controller";
         } else if (code >= 200_070 && code <= 200_079) {
-            return "it has no lite topics";
+            return "lite topics are not supported";
         }
         return switch (code) {
             case 25, 318, 319 ->
                     "its settings are in mortise.yaml, below plugins.protocol-rocketmq";
             case 27, 45, 60, 61, 306, 316, 321, 329, 354, 355, 2001, 2002, 2003, 2004, 5001 ->
-                    "it has no commit log, consume queues or timer wheel of RocketMQ's; see"
+                    "it does not use RocketMQ's commit log, consume queues or timer wheel; see"
                             + " 'mortise topic'";
             case 205, 327, 353 ->
                     "set the topic's perm, the group's consumeEnable, or a rule of 'mortise acl'";
             case 43, 303, 308, 317 ->
-                    "consumerProgress, topicStatus and its metrics have the figures";
+                    "use consumerProgress, topicStatus or the broker's metrics instead";
             case 200_052, 200_054, 200_055, 200_056 ->
                     "it needs no proxy; 5.x clients connect to its listener rocketmq-grpc";
-            case 301, 302 -> "it runs no filter classes; use tags or SQL92";
-            default -> "docs/conformance/rocketmq.md lists what it serves";
+            case 301, 302 -> "filter classes are not supported; use tags or SQL92";
+            default -> "docs/conformance/rocketmq.md lists the supported requests";
         };
     }
 

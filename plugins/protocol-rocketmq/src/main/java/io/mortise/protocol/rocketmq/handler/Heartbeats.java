@@ -33,7 +33,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Clients come, stay and go; consumers find each other, and lock queues. */
+/**
+ * Handles client heartbeats and unregistration, consumer group membership queries, and queue locks.
+ */
 final class Heartbeats {
     private static final int MAX_NAME_CHARACTERS = 1024;
     private static final int MAX_SUBSCRIPTIONS = 10_000;
@@ -76,7 +78,10 @@ final class Heartbeats {
                 subscriptions);
     }
 
-    /** One client has many groups: one that is refused does not keep it out of the others. */
+    /**
+     * Registers the client in each group of the heartbeat. A refusal for one consumer group does
+     * not prevent it from joining the others.
+     */
     void heartbeat(Request request) {
         Fields body = request.json();
         String clientId = name(body, "clientID");
@@ -110,12 +115,19 @@ final class Heartbeats {
                 });
     }
 
-    /** Of a client or a producer group, which is kept while the client is there. */
+    /**
+     * Reads a client id or producer group name. Its length is limited, because it stays in memory
+     * while the client is connected.
+     */
     static String name(Fields fields, String field) {
         String name = fields.text(field);
         if (name.length() > MAX_NAME_CHARACTERS) {
             throw new MalformedException(
-                    "the field '" + field + "' has " + MAX_NAME_CHARACTERS + " characters at most");
+                    "the field '"
+                            + field
+                            + "' must not exceed "
+                            + MAX_NAME_CHARACTERS
+                            + " characters");
         }
         return name;
     }
@@ -130,7 +142,7 @@ final class Heartbeats {
                         Reason.QUOTA_EXCEEDED,
                         "a consumer of group '"
                                 + group.name()
-                                + "' has at most "
+                                + "' can have at most "
                                 + MAX_SUBSCRIPTIONS
                                 + " subscriptions; use several groups");
             }
@@ -177,7 +189,8 @@ final class Heartbeats {
         List<String> ids =
                 clients.consumers(group).stream().map(Member::clientId).distinct().toList();
         if (ids.isEmpty()) {
-            // Not an empty list: after a restart, clients keep their queues until they are known.
+            // Respond with an error, not an empty list, so that after a restart clients keep their
+            // queues until they have registered again.
             throw new Rejection(
                     ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + group.name());
         }

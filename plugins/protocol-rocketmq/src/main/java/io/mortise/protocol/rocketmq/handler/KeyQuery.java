@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the messages of a topic by key, unique key or tag. There is no index: the queues are read
- * from their ends backwards, for as long as a client waits. On its connection's loop.
+ * Finds a topic's messages by key, unique key or tag. There is no index, so the queues are scanned
+ * backwards from their ends for as long as a client waits. Confined to the connection's event loop.
  */
 final class KeyQuery {
     private static final long TIME_NANOS = TimeUnit.MILLISECONDS.toNanos(2500);
@@ -35,7 +35,7 @@ final class KeyQuery {
     private static final int MAX_MESSAGES = 64;
     private static final int MAX_BYTES = 8 << 20;
 
-    /** What is left to read of a queue. */
+    /** The offsets of a queue that remain to be scanned. */
     private record Range(Partition partition, long from, long to) {}
 
     private final Request request;
@@ -139,8 +139,8 @@ final class KeyQuery {
         String why =
                 ranges.isEmpty()
                         ? "can not find message, maybe time range not correct"
-                        : "no such message among the newest; there was no time to read the older"
-                                + " ones";
+                        : "no match among the newest messages; the search timed out before it"
+                                + " reached the older ones";
         request.answer(
                 count > 0 ? ResponseCode.SUCCESS : ResponseCode.QUERY_NOT_FOUND,
                 count > 0 ? null : why,

@@ -33,20 +33,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Finds single messages and offsets in logs. On a connection's loop, where its stages complete. */
+/**
+ * Finds individual messages and offsets in logs. Call these methods on the connection's event loop,
+ * where their stages also complete.
+ */
 final class Lookups {
     private static final int READ_BYTES = 256 << 10;
 
     private Lookups() {}
 
-    /** A message, and where it is. */
+    /** A message and its location. */
     record Found(
             Topic topic, int partition, long offset, long storeMillis, RocketMessage message) {}
 
     /**
-     * The message at a position of {@link MessageIds}, if the caller may read its topic.
+     * Reads the message at a {@link MessageIds} position, if the caller may read its topic.
      *
-     * @param likely names of the topics to try first
+     * @param likely the names of the topics to try first
      */
     static CompletionStage<Found> byPosition(
             Services services, Request request, long position, List<String> likely) {
@@ -103,7 +106,10 @@ final class Lookups {
                 ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + position);
     }
 
-    /** When the message at an offset was stored, in milliseconds since 1970; 0 if there is none. */
+    /**
+     * Returns the store time of the message at an offset, in milliseconds since the epoch, or 0 if
+     * there is no message.
+     */
     static CompletionStage<Long> storeMillis(Request request, Partition partition, long offset) {
         var millis = new AtomicLong();
         return scan(request, partition, offset, offset + 1, it -> millis.set(it.timestampMillis()))
@@ -111,7 +117,7 @@ final class Lookups {
     }
 
     /**
-     * The first offset that was stored at or after a time; the end of the queue if there is none.
+     * Returns the first offset stored at or after a time, or the end of the queue if there is none.
      */
     static CompletionStage<Long> offsetAt(Request request, Partition partition, long millis) {
         var found = new CompletableFuture<Long>();
@@ -129,7 +135,10 @@ final class Lookups {
         return found;
     }
 
-    /** Shows what the log has from {@code from} to below {@code to}; each message is borrowed. */
+    /**
+     * Passes the messages from offset {@code from} (inclusive) to {@code to} (exclusive) to the
+     * callback. Each message is borrowed.
+     */
     static CompletionStage<Void> scan(
             Request request,
             Partition partition,

@@ -28,11 +28,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What clients ask a name server. Every route leads to the listener that the question came by,
- * under one broker name (docs/adr/0058-rocketmq-on-one-port.md).
+ * Handles name server requests. Every route points to the listener that received the request, under
+ * a single broker name (docs/adr/0058-rocketmq-on-one-port.md).
  */
 final class NameServer implements Registration {
-    /** Producers take its route for a topic that their first send is to create. */
+    /** The topic whose route producers use for a topic that their first send will create. */
     static final String TEMPLATE_TOPIC = "TBW102";
 
     private static final int INHERITABLE = 1;
@@ -58,8 +58,8 @@ final class NameServer implements Registration {
         String name = request.fields().text("topic");
         int both = TopicSettings.DEFAULT.permission();
         if (!request.authenticated() || !mayKnow(request.caller(), name)) {
-            // Clients show a refused route as "No route info". This one is the same for every
-            // name, and leads a producer to the send, whose refusal it shows.
+            // Clients report a refused route request as "No route info". Return the same route for
+            // every name instead, so that the producer attempts the send and reports its refusal.
             route(request, 0, 1, TopicSettings.WRITABLE);
             return;
         }
@@ -78,8 +78,9 @@ final class NameServer implements Registration {
                 || name.equals(replyTopic(services.settings()))
                 || name.equals(services.settings().brokerName())
                 || name.equals(services.settings().clusterName())) {
-            // A consumer asks for its retry topic before the heartbeat that creates it, and then
-            // not for 30 seconds. Tools find brokers by their own or their cluster's name.
+            // A consumer requests the route of its retry topic before the heartbeat that creates
+            // the topic, and does not ask again for 30 seconds. Tools look up brokers by broker
+            // name or cluster name.
             route(request, 1, 1, both);
         } else {
             throw new Rejection(
@@ -124,7 +125,7 @@ final class NameServer implements Registration {
     private Object broker(Request request) {
         Broker.Endpoint endpoint = request.connection().endpoint();
         String address = endpoint.host() + ":" + endpoint.port();
-        // RocketMQ writes the broker's id without quotes, and some clients take that apart by hand.
+        // RocketMQ writes the broker id without quotes, and some clients parse that form by hand.
         boolean standard = request.fields().flag("acceptStandardJsonOnly", false);
         return Json.object(
                 "brokerAddrs",
@@ -194,14 +195,14 @@ final class NameServer implements Registration {
     private void setValue(Request request, String action, @Nullable String value) {
         String key = namespace(request) + request.fields().text("key");
         if (value == null && values.get(key) == null) {
-            request.reply(); // tools do this with each topic that they delete
+            request.reply(); // tools send this request for every topic that they delete
             return;
         } else if (value != null
                 && (key.length() + value.length() > MAX_VALUE_CHARACTERS
                         || (values.size() >= MAX_VALUES && values.get(key) == null))) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "there is room for %d config items of %d characters"
+                    "the name server stores at most %d config items of up to %d characters each"
                             .formatted(MAX_VALUES, MAX_VALUE_CHARACTERS));
         }
         remoting.audited(

@@ -20,7 +20,10 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Where queues begin and end, where groups are in them, and what is at an offset. */
+/**
+ * Handles requests for the offset range of a queue, a group's committed offsets, and the message at
+ * an offset.
+ */
 final class Offsets {
     private final Remoting remoting;
     private final Services services;
@@ -111,7 +114,7 @@ final class Offsets {
                 stored(services, request, request.fields().number("offset")), request::replyBytes);
     }
 
-    /** The message at a position, in RocketMQ's stored form. */
+    /** Returns the message at a position, encoded in RocketMQ's storage format. */
     static CompletionStage<byte[]> stored(Services services, Request request, long position) {
         String topic = request.fields().text("topic", "");
         return Lookups.byPosition(

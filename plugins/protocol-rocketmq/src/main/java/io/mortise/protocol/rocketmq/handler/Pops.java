@@ -31,12 +31,18 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** POP by remoting: taking messages, acknowledging them and changing their invisible time. */
+/**
+ * Handles remoting POP requests: receiving messages, acknowledging them and changing their
+ * invisible time.
+ */
 final class Pops {
-    /** The value of {@code initMode} for the first message. */
+    /** The {@code initMode} value that starts consumption at the first message. */
     private static final int FROM_MIN = 0;
 
-    /** Of one request, each entry's bits together. */
+    /**
+     * The maximum number of messages that one batch request can acknowledge, across all its
+     * entries.
+     */
     private static final int MAX_ACKNOWLEDGED = 65_536;
 
     private final Services services;
@@ -47,7 +53,7 @@ final class Pops {
         this.queues = remoting.pop();
     }
 
-    /** Messages come from every queue of the topic, whichever one is asked for. */
+    /** Pops messages from all queues of the topic, regardless of the requested queue id. */
     void pop(Request request) {
         Fields fields = request.fields();
         GroupId group = group(request, fields.text("consumerGroup"));
@@ -58,7 +64,7 @@ final class Pops {
         if (!request.connection().takesMessages()) {
             throw new Rejection(
                     ResponseCode.POLLING_FULL,
-                    "the client has not read the answers that it was sent");
+                    "the client has too many unread responses; retry after reading them");
         }
         var waiting = new Waiting(request, topic);
         var poll =
@@ -132,7 +138,8 @@ final class Pops {
                         each.storeMillis(),
                         each.message().reconsumed(each.returns()));
             }
-            // Of these and each message's place, the client makes its receipts.
+            // The client builds its receipts from these fields and each message's queue id and
+            // offset.
             Receipt first = messages.getFirst().receipt();
             request.answer(
                     ResponseCode.SUCCESS,
@@ -165,7 +172,10 @@ final class Pops {
                 });
     }
 
-    /** The answer cannot tell entries apart: what became visible again is passed over. */
+    /**
+     * Acknowledges a batch. The response has no per-entry results, so messages that have become
+     * visible again are skipped silently.
+     */
     void acknowledgeBatch(Request request) {
         List<CompletionStage<?>> all = new ArrayList<>();
         for (Fields entry : request.json().objects("acks")) {
@@ -175,7 +185,7 @@ final class Pops {
             if (all.size() + offsets.cardinality() > MAX_ACKNOWLEDGED) {
                 throw new Rejection(
                         ResponseCode.INVALID_PARAMETER,
-                        "one request acknowledges at most " + MAX_ACKNOWLEDGED + " messages");
+                        "a request can acknowledge at most " + MAX_ACKNOWLEDGED + " messages");
             }
             offsets.stream()
                     .forEach(
@@ -198,7 +208,8 @@ final class Pops {
         try {
             return BitSet.valueOf(Base64.getDecoder().decode(base64));
         } catch (IllegalArgumentException wrong) {
-            throw new Rejection(ResponseCode.INVALID_PARAMETER, "the field 'b' is not in base64");
+            throw new Rejection(
+                    ResponseCode.INVALID_PARAMETER, "the field 'b' is not valid Base64");
         }
     }
 
@@ -238,13 +249,14 @@ final class Pops {
         if (millis < least || millis > Poll.MAX_INVISIBLE_MILLIS) {
             throw new Rejection(
                     ResponseCode.INVALID_PARAMETER,
-                    "invisibleTime is from " + least + " ms to 12 h, not " + millis + " ms");
+                    "invisibleTime must be from " + least + " ms to 12 h, not " + millis + " ms");
         }
         return millis;
     }
 
     /**
-     * The second and third word of {@code extraInfo} are the times that a pop was answered with.
+     * Parses a receipt. The second and third words of {@code extraInfo} are the pop time and
+     * invisible time of the POP response.
      */
     private static Receipt receipt(Fields fields) {
         String[] words = fields.text("extraInfo").split(" ", 4);
@@ -257,14 +269,16 @@ final class Pops {
                         Long.parseLong(words[2]));
             }
         } catch (NumberFormatException none) {
-            // refused below
+            // Rejected below.
         }
-        throw new Rejection(ResponseCode.INVALID_PARAMETER, "the field 'extraInfo' is no POP_CK");
+        throw new Rejection(
+                ResponseCode.INVALID_PARAMETER,
+                "the field 'extraInfo' is not a valid POP_CK value");
     }
 
     private static Rejection stale() {
         return new Rejection(
                 ResponseCode.NO_MESSAGE,
-                "the message is not with this consumer: it became visible again");
+                "this consumer no longer holds the message: it became visible again");
     }
 }

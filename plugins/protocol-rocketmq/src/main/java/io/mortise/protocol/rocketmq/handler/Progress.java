@@ -34,9 +34,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** mqadmin's requests about where groups are in their topics, and those that move them. */
+/** Handles mqadmin requests that query, reset or copy the offsets of consumer groups. */
 final class Progress {
-    /** In place of a time: the end of each queue. */
+    /** The timestamp value that selects the end of each queue. */
     private static final long NOW = -1;
 
     private final Remoting remoting;
@@ -47,7 +47,10 @@ final class Progress {
         this.services = remoting.services();
     }
 
-    /** Those that a group has offsets in or subscribes to, and the caller may know of; by name. */
+    /**
+     * Returns the topics of {@code visible} in which the group has offsets or a subscription, by
+     * name.
+     */
     private Map<String, Topic> topicsOf(GroupId group, Map<String, Topic> visible) {
         Set<TopicId> committed =
                 services.offsets().all(group).keySet().stream()
@@ -218,7 +221,7 @@ final class Progress {
         } else if (offset < partition.logStartOffset() || offset > partition.lastStableOffset()) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    "the offset %d is not from %d to %d"
+                    "the offset %d is outside the queue's range of %d to %d"
                             .formatted(
                                     offset,
                                     partition.logStartOffset(),

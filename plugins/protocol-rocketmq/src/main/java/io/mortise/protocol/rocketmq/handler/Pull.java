@@ -28,18 +28,23 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One pull: reads until it has messages, and waits at the end of the queue. On its connection's
- * loop.
+ * A pull request in progress. It reads until it finds messages, and waits at the end of the queue.
+ * Confined to the connection's event loop.
  */
 final class Pull implements Records.Visitor {
     private static final int READ_BYTES = 128 << 10;
 
-    /** Reads in a row in which the filter found nothing, after which others have their turn. */
+    /**
+     * The number of consecutive reads without a filter match after which the pull responds, so that
+     * other requests can run.
+     */
     private static final int MAX_EMPTY_READS = 8;
 
     /**
-     * @param topic as the client calls it
-     * @param waitMillis 0: it is answered at once
+     * The parameters of a pull.
+     *
+     * @param topic the topic name that the client uses
+     * @param waitMillis the maximum time to wait for messages, or 0 to respond immediately
      */
     record Wanted(
             GroupId group, String topic, Filter filter, int messages, int bytes, long waitMillis) {}
@@ -180,7 +185,7 @@ final class Pull implements Records.Visitor {
                         advances.close();
                     };
             if (offset < partition.lastStableOffset()) {
-                read(); // it came before the listener was there
+                read(); // a message arrived before the listener was registered
             }
         }
     }
@@ -189,7 +194,7 @@ final class Pull implements Records.Visitor {
         if (answered || reading != null) {
             return;
         }
-        // The rules may have changed while it waited: the next pull hears of that.
+        // Permissions may have changed during the wait. The next pull then receives the refusal.
         if (connection.takesMessages() && stillAllowed()) {
             read();
         } else {

@@ -18,7 +18,7 @@ import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
 
-/** Checks a pull, takes the commit that comes with it, and begins it. */
+/** Validates a pull request, applies the offset commit that it carries, and starts the pull. */
 final class Pulls {
     private static final int COMMITS = 1;
     private static final int SUSPENDS = 1 << 1;
@@ -26,7 +26,10 @@ final class Pulls {
     private static final long MAX_WAIT_MILLIS = 60_000;
     private static final int MAX_MESSAGES = 4096;
 
-    /** As in RocketMQ; an answer has one message however large that is. */
+    /**
+     * The maximum size of a pull response, as in RocketMQ. The first message is included regardless
+     * of its size.
+     */
     private static final int MAX_BYTES = 256 << 10;
 
     private final Remoting remoting;
@@ -55,7 +58,7 @@ final class Pulls {
                         ? subscribed(fields, group, member)
                         : brought(request, partition);
         services.warnings().checkFilter(group, filter);
-        // A full heap must not fail the pull. The client also commits by requests of their own.
+        // A full heap must not fail the pull. The client also commits offsets in separate requests.
         if ((flags & COMMITS) != 0
                 && remoting.services().offsets().hasRoom(group, partition.topic())) {
             remoting.resets()
@@ -80,7 +83,8 @@ final class Pulls {
                                         MAX_WAIT_MILLIS));
         long offset = fields.number("queueOffset");
         if (member != null && member.broadcasting()) {
-            // Told that its offset has moved, a 4.x client that broadcasts asks for the same again.
+            // A 4.x broadcasting consumer responds to PULL_OFFSET_MOVED by requesting the same
+            // offset again.
             offset = Math.max(offset, partition.logStartOffset());
         }
         request.forgetCommand();
@@ -101,7 +105,10 @@ final class Pulls {
         }
     }
 
-    /** The consumer's own subscription: members that differ do not take each other's. */
+    /**
+     * Returns the filter of the consumer's own subscription, so that members with different
+     * subscriptions do not affect each other.
+     */
     private Filter subscribed(Fields fields, GroupId group, @Nullable Member member) {
         String topic = fields.text("topic");
         Subscription known =
@@ -111,8 +118,8 @@ final class Pulls {
         if (known != null && known.version() >= fields.number("subVersion", 0)) {
             return known.filter();
         } else if (!fields.text("expressionType", "TAG").equals("SQL92")) {
-            return Filter.ALL; // clients filter by tag themselves too, and need not wait for their
-            // heartbeat
+            return Filter
+                    .ALL; // clients also filter by tag, so the pull need not wait for a heartbeat
         }
         throw new Rejection(
                 ResponseCode.SUBSCRIPTION_NOT_EXIST,

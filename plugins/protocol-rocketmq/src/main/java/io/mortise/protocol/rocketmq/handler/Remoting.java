@@ -30,7 +30,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What the handlers of one run of the plugin share. */
+/** The state and helper methods that the remoting handlers of one plugin instance share. */
 public record Remoting(
         Services services, Clients clients, QueueLocks locks, OffsetResets resets, PopQueues pop) {
     public Remoting(Services services, PopQueues pop) {
@@ -42,12 +42,12 @@ public record Remoting(
                 pop);
     }
 
-    /** Of remoting and gRPC, in order of their ids. */
+    /** Returns the group's remoting and gRPC consumers, sorted by client id. */
     List<ListedClient> consumers(GroupId group) {
         return sorted(clients.consumers(group), services.grpcMembers().consumers(group));
     }
 
-    /** Of remoting and gRPC, in order of their ids. */
+    /** Returns the group's remoting and gRPC producers, sorted by client id. */
     List<ListedClient> producers(GroupId group) {
         return sorted(clients.producers(group), services.grpcMembers().producers(group));
     }
@@ -59,20 +59,23 @@ public record Remoting(
                 .toList();
     }
 
-    /** RocketMQ's MessageQueue. */
+    /** Returns RocketMQ's MessageQueue as a JSON object. */
     Map<String, Object> queue(String topic, int queueId) {
         return Json.object(
                 "brokerName", services.settings().brokerName(), "queueId", queueId, "topic", topic);
     }
 
-    /** The group that a field names, if the caller may do that to it; it need not exist. */
+    /**
+     * Returns the group named by a request field, after authorizing the operation on it. The group
+     * need not exist.
+     */
     static GroupId group(Request request, Operation operation, String field) {
         String name = Names.checkGroup(request.fields().text(field));
         request.caller().require(operation, ResourceType.GROUP, name);
         return new GroupId(request.caller().tenant(), name);
     }
 
-    /** The queue that the fields {@code topic} and {@code queueId} name. */
+    /** Returns the partition named by the request fields {@code topic} and {@code queueId}. */
     Partition partition(Request request, Operation operation) {
         return Catalog.partition(
                 services.catalog()
@@ -81,16 +84,16 @@ public record Remoting(
     }
 
     /**
-     * Makes an administrator's change, and answers once the audit log has it.
+     * Applies an administrative change and responds once it is recorded in the audit log.
      *
-     * @param change asks the rules first
+     * @param change checks authorization, then applies the change
      */
     void audited(
             Request request, String action, String resource, Supplier<CompletionStage<?>> change) {
         request.after(audit(request, action, resource, change), _ -> request.reply());
     }
 
-    /** The same without the answer. */
+    /** Like {@link #audited}, but does not send a response. */
     CompletionStage<?> audit(
             Request request, String action, String resource, Supplier<CompletionStage<?>> change) {
         Caller caller = request.caller();
@@ -117,7 +120,7 @@ public record Remoting(
         }
     }
 
-    /** Completes when all have. */
+    /** Returns a stage that completes when all the given stages have completed. */
     static CompletionStage<Void> all(List<? extends CompletionStage<?>> stages) {
         return CompletableFuture.allOf(
                 stages.stream()

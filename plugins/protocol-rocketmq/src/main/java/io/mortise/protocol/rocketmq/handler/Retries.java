@@ -18,7 +18,10 @@ import io.mortise.spi.broker.Topic;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A consumer sends a message back: to its group's retry topic, later, or to its dead letters. */
+/**
+ * Handles messages that a consumer sends back. Each goes to the group's retry topic after a delay,
+ * or to its dead-letter topic.
+ */
 final class Retries {
     private static final int FIRST_LEVEL = 3;
 
@@ -54,7 +57,7 @@ final class Retries {
                     message.properties()
                             .putIfAbsent(
                                     Properties.UNIQUE_KEY,
-                                    id); // of another protocol: it keeps the id it had
+                                    id); // a message of another protocol keeps its original id
                     Topic original =
                             origin.isEmpty()
                                     ? null

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.handler;
 
-/** What the fields of a send are called: in full, or by one letter. */
+/** The header field names of a send request, in their long or single-letter form. */
 record SendFields(
         String group,
         String topic,

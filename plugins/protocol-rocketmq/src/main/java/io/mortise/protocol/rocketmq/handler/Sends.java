@@ -36,7 +36,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What producers ask: sends, replies, the end of a transaction, the recall of a timer message. */
+/**
+ * Handles producer requests: sending, replying, ending a transaction and recalling a timer message.
+ */
 final class Sends {
     private static final int COMMIT = 8;
     private static final int ROLL_BACK = 12;
@@ -56,7 +58,9 @@ final class Sends {
         if (topic.equals(NameServer.TEMPLATE_TOPIC)) {
             throw new RefusedException(
                     Reason.NOT_AUTHORIZED,
-                    "the topic " + topic + " only lends its route to new topics");
+                    "the topic "
+                            + topic
+                            + " is the route template for new topics and does not accept messages");
         }
         RocketMessage message = message(request, names);
         if (topic.startsWith(Names.RETRY)) {
@@ -102,7 +106,10 @@ final class Sends {
                 Bodies.compressed(request.command().body(), systemFlag, body.length));
     }
 
-    /** A producer's first heartbeat may be 30 seconds away, and the first check sooner. */
+    /**
+     * Registers the producer now, because the first transaction check may be due before its first
+     * heartbeat, which can take 30 seconds.
+     */
     private void joinGroup(Request request, String name) {
         var group = new GroupId(request.caller().tenant(), name);
         if (!remoting.clients().produces(group, request.connection())) {
@@ -111,7 +118,8 @@ final class Sends {
     }
 
     /**
-     * So may the reply to its request be. A message that is only passed on names a known client.
+     * Registers the producer now, because the reply may arrive before its first heartbeat. A
+     * forwarded request names a client that is already known, and registers nothing.
      */
     private void expectReply(Request request, String name, RocketMessage message) {
         var group = new GroupId(request.caller().tenant(), name);
@@ -124,7 +132,10 @@ final class Sends {
         }
     }
 
-    /** How orderly consumers give a message up, and others when sending it back has failed. */
+    /**
+     * Handles a send to a retry topic. Orderly consumers give up on a message this way, and other
+     * consumers use it when sending a message back has failed.
+     */
     private void retry(Request request, SendFields names, String topic, RocketMessage message) {
         GroupId group =
                 services.groups().admit(request.caller(), topic.substring(Names.RETRY.length()));
@@ -210,7 +221,8 @@ final class Sends {
     }
 
     /**
-     * Hands a reply to the producer that waits for it. It is not stored: nobody else could use it.
+     * Pushes a reply to the producer that is waiting for it. The reply is not stored, because no
+     * other client could use it.
      */
     void reply(Request request, SendFields names) {
         Fields fields = request.fields();
@@ -226,7 +238,7 @@ final class Sends {
         if (requester == null) {
             throw new Rejection(
                     ResponseCode.SYSTEM_ERROR,
-                    "the client '" + clientId + "', which the reply is for, is not connected");
+                    "cannot deliver the reply: the client '" + clientId + "' is not connected");
         }
         long now = services.clock().wallMillis();
         message.properties().put("PUSH_REPLY_TIME", Long.toString(now));
@@ -273,7 +285,7 @@ final class Sends {
                                 ResponseCode.SYSTEM_ERROR,
                                 "the client '"
                                         + clientId
-                                        + "' did not take the reply: "
+                                        + "' did not accept the reply: "
                                         + response.remark());
                     }
                     request.reply("msgId", "0", "queueId", queueId, "queueOffset", 0);
@@ -284,7 +296,7 @@ final class Sends {
         Fields fields = request.fields();
         int decision = fields.integer("commitOrRollback");
         if (decision != COMMIT && decision != ROLL_BACK) {
-            request.reply(); // not known yet: it will be asked
+            request.reply(); // the outcome is unknown, so the transaction will be checked later
             return;
         }
         long id = MessageIds.heldId(fields.number("commitLogOffset"));

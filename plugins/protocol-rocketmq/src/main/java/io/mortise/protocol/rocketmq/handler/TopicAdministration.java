@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** mqadmin's requests about topics. */
+/** Handles mqadmin requests that create, update, delete or describe topics. */
 final class TopicAdministration {
     private static final String TYPE = "message.type";
 
@@ -81,13 +81,15 @@ final class TopicAdministration {
         int permission = config.integer("perm");
         if (read < 1 || write < 1) {
             throw invalid(
-                    "readQueueNums and writeQueueNums are at least 1; perm forbids reading or"
-                            + " writing");
+                    "readQueueNums and writeQueueNums must be at least 1; use perm to forbid"
+                            + " reading or writing");
         } else if ((permission & ~7) != 0) {
-            throw invalid("perm is 2 (write), 4 (read), 6 (both) or 0, not " + permission);
+            throw invalid("perm must be 2 (write), 4 (read), 6 (both) or 0, not " + permission);
         } else if (name.equals(NameServer.TEMPLATE_TOPIC)) {
             throw invalid(
-                    "the queues of " + name + " are topics.defaults.partitions in mortise.yaml");
+                    "the queue count of "
+                            + name
+                            + " is set by topics.defaults.partitions in mortise.yaml");
         }
         String type = messageType(attributes);
         boolean order = config.flag("order", false);
@@ -130,7 +132,10 @@ final class TopicAdministration {
                         write < partitions ? write : 0));
     }
 
-    /** Partitions are never removed: fewer queues only hide some from RocketMQ's routes. */
+    /**
+     * Adds partitions if necessary. Partitions are never removed; a lower queue count only hides
+     * some from RocketMQ routes.
+     */
     private CompletionStage<Topic> resize(Topic topic, int queues) {
         return queues <= topic.partitionCount()
                 ? completedFuture(topic)
@@ -141,7 +146,7 @@ final class TopicAdministration {
                         .thenApply(_ -> topic);
     }
 
-    /** Null if the attributes do not speak of it. */
+    /** Returns the message type that the attributes set, or null if they do not mention it. */
     private static @Nullable String messageType(Fields attributes) {
         String type = null;
         for (String name : attributes.values().keySet()) {
@@ -151,9 +156,9 @@ final class TopicAdministration {
                         case "-" + TYPE -> TopicSettings.DEFAULT.messageType();
                         default ->
                                 throw invalid(
-                                        "Mortise knows the attribute "
+                                        "Mortise supports only the topic attribute "
                                                 + TYPE
-                                                + " only, not '"
+                                                + ", not '"
                                                 + name
                                                 + "'; 'mortise topic' sets retention and"
                                                 + " compaction");
@@ -161,7 +166,12 @@ final class TopicAdministration {
         }
         if (type != null && !TopicSettings.MESSAGE_TYPES.contains(type)) {
             throw invalid(
-                    TYPE + " is one of " + TopicSettings.MESSAGE_TYPES + ", not '" + type + "'");
+                    TYPE
+                            + " must be one of "
+                            + TopicSettings.MESSAGE_TYPES
+                            + ", not '"
+                            + type
+                            + "'");
         }
         return type;
     }
@@ -170,7 +180,10 @@ final class TopicAdministration {
         return new RefusedException(Reason.INVALID_REQUEST, why);
     }
 
-    /** Tools ask the broker, then the name server: the second finds nothing left. */
+    /**
+     * Deletes a topic. A missing topic is not an error, because tools send the request to the
+     * broker and then to the name server.
+     */
     void delete(Request request) {
         String name = request.fields().text("topic");
         if (catalog.find(request.caller().tenant(), name) == null) {

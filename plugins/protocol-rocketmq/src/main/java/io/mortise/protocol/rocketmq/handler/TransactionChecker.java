@@ -14,7 +14,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-/** Asks a remoting producer about a half message. */
+/** Sends transaction checks for half messages to a remoting producer. */
 final class TransactionChecker implements HalfMessages.Checker {
     private final Member producer;
 

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Serves remoting's requests, those of a name server and those of a broker alike. */
+/** Handles remoting requests, for both the name server and the broker role. */
 @NullMarked
 package io.mortise.protocol.rocketmq.handler;
 

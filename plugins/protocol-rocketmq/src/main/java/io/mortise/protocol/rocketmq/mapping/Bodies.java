@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.InflaterInputStream;
 
-/** The bodies of remoting's sends: compressed, or several messages in one. */
+/** Decodes the bodies of remoting sends, which may be compressed or contain a batch of messages. */
 public final class Bodies {
     private static final int COMPRESSED = 1;
     private static final int LZ4 = 1;
@@ -28,16 +28,18 @@ public final class Bodies {
     /** Larger bodies are stored without their compressed form, which could double the record. */
     private static final int MAX_KEPT_BYTES = 8 << 20;
 
-    /** Size, magic number, checksum, flag, length of the body. */
+    /**
+     * The size of a batch entry's header: total size, magic number, checksum, flag and body length.
+     */
     private static final int BATCH_ENTRY_BYTES = 5 * Integer.BYTES;
 
     private Bodies() {}
 
     /**
-     * The body as the application gave it: other protocols' readers know nothing of RocketMQ's
+     * Returns the uncompressed body, because consumers of other protocols do not support RocketMQ's
      * compression.
      *
-     * @throws RefusedException CORRUPT
+     * @throws RefusedException CORRUPT if the body cannot be decompressed within {@code maxBytes}
      */
     public static byte[] plain(byte[] body, int systemFlag, int maxBytes, Records records) {
         if ((systemFlag & COMPRESSED) == 0) {
@@ -53,9 +55,9 @@ public final class Bodies {
         if (plain == null) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    "the body cannot be decompressed, or has more than "
+                    "the body cannot be decompressed, or exceeds "
                             + maxBytes
-                            + " bytes then (maxMessageSize)");
+                            + " bytes after decompression (maxMessageSize)");
         }
         return plain;
     }
@@ -91,9 +93,9 @@ public final class Bodies {
     }
 
     /**
-     * The messages in the body of a batch.
+     * Splits the body of a batch into its messages.
      *
-     * @throws RefusedException CORRUPT
+     * @throws RefusedException CORRUPT if the batch is malformed
      */
     public static List<RocketMessage> batch(RocketMessage whole) {
         List<RocketMessage> messages = new ArrayList<>();
@@ -118,7 +120,10 @@ public final class Bodies {
         if (length < 0 || length > in.remaining()) {
             throw new RefusedException(
                     Reason.CORRUPT,
-                    "a batch names " + length + " bytes where it has " + in.remaining());
+                    "a field of the batch needs "
+                            + length
+                            + " bytes, but the remaining length is "
+                            + in.remaining());
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

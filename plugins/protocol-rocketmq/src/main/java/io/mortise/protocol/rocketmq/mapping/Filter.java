@@ -21,12 +21,15 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a subscription selects of a topic, by tags or by SQL92. Immutable. */
+/** A subscription's message filter, based on tags or an SQL92 expression. Immutable. */
 public final class Filter {
     /** Selects every message. */
     public static final Filter ALL = new Filter(_ -> true, List.of(), false);
 
-    /** A text, which stays as it is, or one of RocketMQ's own operators with its text. */
+    /**
+     * Matches a string literal, which is left unchanged, or a RocketMQ-specific operator with its
+     * string operand.
+     */
     private static final Pattern TEXT_OR_OPERATOR =
             Pattern.compile(
                     "'[^']*+'|\\b(CONTAINS|STARTSWITH|ENDSWITH)\\s*+'((?:[^']++|'')*+)'",
@@ -34,9 +37,7 @@ public final class Filter {
 
     private final Predicate<Map<String, String>> condition;
 
-    /**
-     * What one of the tags looks like in the text of properties; empty unless it selects by tags.
-     */
+    /** The encoded TAGS property of each selected tag. Empty unless this is a tag filter. */
     private final List<byte[]> tagProperties;
 
     private final boolean differs;
@@ -49,8 +50,10 @@ public final class Filter {
     }
 
     /**
-     * @param type {@code TAG} or {@code SQL92}; empty is {@code TAG}
-     * @throws RefusedException INVALID_REQUEST, saying what is wrong
+     * Compiles a filter expression.
+     *
+     * @param type {@code TAG} or {@code SQL92}; an empty string means {@code TAG}
+     * @throws RefusedException INVALID_REQUEST if the type or expression is invalid
      */
     public static Filter of(String type, String expression, Records records) {
         return switch (type) {
@@ -59,7 +62,7 @@ public final class Filter {
             default ->
                     throw new RefusedException(
                             Reason.INVALID_REQUEST,
-                            "the type of an expression is TAG or SQL92, not '" + type + "'");
+                            "the expression type must be TAG or SQL92, not '" + type + "'");
         };
     }
 
@@ -80,8 +83,9 @@ public final class Filter {
     }
 
     /**
-     * A filter in RocketMQ's dialect selects what it does there. Any other is tried as a selector
-     * of the kernel, which also has LIKE, arithmetic and quoted names.
+     * Compiles an SQL92 filter. An expression in RocketMQ's dialect selects the same messages as in
+     * RocketMQ. Any other is tried as a kernel selector, which also supports LIKE, arithmetic and
+     * quoted names.
      */
     private static Filter sql(String expression, Records records) {
         SqlParser.Parsed parsed = SqlParser.parse(expression);
@@ -108,7 +112,7 @@ public final class Filter {
                 return new Filter(parsed.condition(), List.of(), false);
             }
             throw new RefusedException(
-                    Reason.INVALID_REQUEST, "SQL92 expression: " + wrong.getMessage());
+                    Reason.INVALID_REQUEST, "invalid SQL92 expression: " + wrong.getMessage());
         }
     }
 
@@ -129,7 +133,7 @@ public final class Filter {
         return differs;
     }
 
-    /** Whether it selects a message of the log, of any protocol. */
+    /** Returns true if the filter selects a stored message, which may come from any protocol. */
     public boolean selects(StoredMessage message) {
         if (this == ALL) {
             return true;
@@ -138,7 +142,7 @@ public final class Filter {
         return own == null ? condition.test(MessageMapping.properties(message)) : tagged(own);
     }
 
-    /** Looks at the stored bytes: most messages that a tag passes over are never taken apart. */
+    /** Matches tags against the stored bytes, so that most skipped messages are never parsed. */
     private boolean tagged(ByteBuf reserved) {
         int from = MessageMapping.propertiesIndex(reserved);
         while (from < reserved.writerIndex()) {
@@ -166,7 +170,7 @@ public final class Filter {
         return true;
     }
 
-    /** Whether it selects a message with these properties. */
+    /** Returns true if the filter selects a message with these properties. */
     public boolean selects(Map<String, String> properties) {
         return condition.test(properties);
     }

@@ -9,9 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * What stands in for RocketMQ's offset in its commit log, by which clients name a stored message:
- * 22 bits that stand for the partition, and the low 40 bits of the offset there. Nothing is kept to
- * read one back; partitions of two topics have the same bits about once in 4 million.
+ * Encodes positions, which replace the commit log offsets by which RocketMQ clients identify stored
+ * messages. A position has 22 bits that identify the partition and the low 40 bits of the offset.
+ * Decoding needs no stored state. Partitions of two topics collide with a probability of about 1 in
+ * 4 million.
  */
 public final class MessageIds {
     private static final int OFFSET_BITS = 40;
@@ -27,24 +28,29 @@ public final class MessageIds {
                 | (offset & OFFSET_MASK);
     }
 
-    /** The position of a message that is held aside, by its id there. */
+    /** Returns the position of the held message with this id. */
     public static long held(long id) {
         return HELD | id;
     }
 
-    /** The id of {@link #held}; negative for another position. */
+    /**
+     * Returns the id that was passed to {@link #held}, or a negative value for any other position.
+     */
     public static long heldId(long position) {
         return position < HELD ? -1 : position - HELD;
     }
 
-    /** The partition of {@code topic} that a position is in, or -1. */
+    /** Returns the partition of {@code topic} that a position refers to, or -1 if there is none. */
     public static int partition(Topic topic, long position) {
         long bits = position >>> OFFSET_BITS;
         int partition = ((int) bits - base(topic)) & PARTITION_MASK;
         return bits <= PARTITION_MASK && partition < topic.partitionCount() ? partition : -1;
     }
 
-    /** The last offset up to {@code end} that a position can mean; negative if there is none. */
+    /**
+     * Returns the highest offset up to {@code end} that matches a position, or a negative value if
+     * there is none.
+     */
     public static long offset(long position, long end) {
         return end - ((end - position) & OFFSET_MASK);
     }
@@ -53,7 +59,9 @@ public final class MessageIds {
         return (int) topic.id().uuid().getLeastSignificantBits();
     }
 
-    /** RocketMQ's offset message id: where to ask, and for what. */
+    /**
+     * Returns RocketMQ's offset message id, which encodes the broker's address and the position.
+     */
     public static String text(InetSocketAddress storeHost, long position) {
         byte[] address = storeHost.getAddress().getAddress();
         return HEX.formatHex(
@@ -64,7 +72,7 @@ public final class MessageIds {
                         .array());
     }
 
-    /** The position in such an id; -1 if it is none. */
+    /** Returns the position in an offset message id, or -1 if the id is malformed. */
     public static long position(String id) {
         boolean wellFormed =
                 (id.length() == 32 || id.length() == 56)

@@ -27,18 +27,19 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Messages to records and back. Properties are headers for the readers of other protocols; for
- * RocketMQ's own, the reserved header {@code m.m} has all that a message is besides its body.
+ * Converts between RocketMQ messages and records. Properties become headers for consumers of other
+ * protocols. For RocketMQ consumers, the reserved header {@code m.m} holds the whole message except
+ * its body.
  */
 public final class MessageMapping {
-    /** Of the reserved header. */
+    /** The letter of the reserved header that holds the message's metadata. */
     static final char LETTER = 'm';
 
-    /** Of the reserved header that holds {@link RocketMessage#compressed}. */
+    /** The letter of the reserved header that holds {@link RocketMessage#compressed}. */
     static final char COMPRESSED_LETTER = 'z';
 
-    // Where its parts are. Behind the address come the port, four bytes, and the properties as
-    // text.
+    // Field offsets in the reserved header. The address is followed by a four-byte port and the
+    // encoded properties.
     static final int SYSTEM_FLAG = 0;
     static final int FLAG = 1;
     static final int RECONSUME_TIMES = 5;
@@ -59,7 +60,10 @@ public final class MessageMapping {
 
     private MessageMapping() {}
 
-    /** The record's key: the message group, or else the first of its keys, or else none. */
+    /**
+     * Returns the record key: the message group if present, otherwise the first message key,
+     * otherwise null.
+     */
     public static byte @Nullable [] key(RocketMessage message) {
         String group = message.properties().get(Properties.SHARDING_KEY);
         String keys = message.properties().getOrDefault(Properties.KEYS, "").strip();
@@ -68,7 +72,7 @@ public final class MessageMapping {
         return key.isEmpty() ? null : key.getBytes(UTF_8);
     }
 
-    /** The record's headers. */
+    /** Returns the record headers for a message. */
     public static List<Header> headers(RocketMessage message) {
         List<Header> headers = new ArrayList<>(message.properties().size() + 1);
         headers.add(new Header(HEADER, reserved(message)));
@@ -98,7 +102,7 @@ public final class MessageMapping {
         return name.startsWith(HeaderNames.RESERVED_PREFIX, at);
     }
 
-    /** The value of the reserved header. */
+    /** Encodes the value of the reserved header. */
     static byte[] reserved(RocketMessage message) {
         byte[] address = message.bornHost().getAddress().getAddress();
         byte[] properties = Properties.text(message.properties()).getBytes(UTF_8);
@@ -114,13 +118,14 @@ public final class MessageMapping {
                 .array();
     }
 
-    /** Where the properties begin in the value of a reserved header. */
+    /** Returns the index at which the properties begin in the value of the reserved header. */
     static int propertiesIndex(ByteBuf reserved) {
         return ADDRESS + reserved.getByte(ADDRESS_BYTES) + Integer.BYTES;
     }
 
     /**
-     * A message of any protocol as RocketMQ's clients see it; nothing of {@code stored} is kept.
+     * Converts a stored message of any protocol for RocketMQ clients. Keeps no reference to {@code
+     * stored}.
      */
     public static RocketMessage message(StoredMessage stored) {
         byte[] body = ByteBufUtil.getBytes(stored.payload());
@@ -133,12 +138,12 @@ public final class MessageMapping {
         return message(own, body, compressed == null ? null : ByteBufUtil.getBytes(compressed));
     }
 
-    /** A message for the kernel to hold. */
+    /** Converts a message to the form in which the kernel holds it. */
     public static HeldMessage held(RocketMessage message, long dueMillis) {
         return HeldMessage.of(key(message), message.body(), headers(message), dueMillis);
     }
 
-    /** What was given to {@link #held}. */
+    /** Restores the message that was passed to {@link #held}. */
     public static RocketMessage message(HeldMessage held) {
         return message(
                 Unpooled.wrappedBuffer(Objects.requireNonNull(header(held, HEADER))),
@@ -167,7 +172,7 @@ public final class MessageMapping {
                 compressed);
     }
 
-    /** The properties of {@link #message} alone. */
+    /** Returns only the properties of the message that {@link #message} would return. */
     public static Map<String, String> properties(StoredMessage stored) {
         ByteBuf own = stored.reserved(LETTER);
         return own == null ? foreignProperties(stored) : properties(own);
@@ -178,7 +183,7 @@ public final class MessageMapping {
         return Properties.parse(reserved.toString(from, reserved.writerIndex() - from, UTF_8));
     }
 
-    /** The value of the reserved header that a message of another protocol would have. */
+    /** Builds a reserved header value for a message of another protocol. */
     static ByteBuf reservedOfForeign(StoredMessage stored) {
         return Unpooled.wrappedBuffer(
                 reserved(
@@ -224,7 +229,7 @@ public final class MessageMapping {
         };
     }
 
-    /** Empty if it is not UTF-8. */
+    /** Decodes a UTF-8 value, or returns an empty string if it is not valid UTF-8. */
     private static String text(byte[] value) {
         return ByteBufUtil.isText(Unpooled.wrappedBuffer(value), UTF_8)
                 ? new String(value, UTF_8)
@@ -236,7 +241,7 @@ public final class MessageMapping {
             return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException wrongLength) {
             throw new IllegalArgumentException(
-                    "an address of " + bytes.length + " bytes", wrongLength);
+                    "invalid IP address length of " + bytes.length + " bytes", wrongLength);
         }
     }
 }

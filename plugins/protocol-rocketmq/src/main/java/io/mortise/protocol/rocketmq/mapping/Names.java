@@ -11,9 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What RocketMQ's clients call topics. Its names may have {@code %} and {@code |} but no dot, ours
- * the other way round: {@code %} is a dot and {@code |} is {@code .-.}. Each topic has one name; a
- * second that would lead to it is refused. Immutable.
+ * Maps between RocketMQ and Mortise topic names. RocketMQ allows {@code %} and {@code |} but no
+ * dot, and Mortise the reverse, so {@code %} is stored as a dot and {@code |} as {@code .-.}. Each
+ * topic has one RocketMQ name; any other name that would map to the same topic is refused.
+ * Immutable.
  */
 public final class Names {
     public static final String RETRY = "%RETRY%";
@@ -23,15 +24,20 @@ public final class Names {
     private static final String STORED_DEAD_LETTERS = "rocketmq.dlq.";
     private static final int MAX_TOPIC_CHARACTERS = 127;
 
-    /** So that the name of its retry topic is not too long for the kernel. */
+    /**
+     * The maximum length of a group name, which keeps the name of its retry topic within the
+     * kernel's limit.
+     */
     private static final int MAX_GROUP_CHARACTERS = 230;
 
     private final Map<String, String> topicsByAlias = new HashMap<>();
     private final Map<String, String> aliasesByTopic = new HashMap<>();
 
     /**
-     * @param aliases as {@code alias=topic, alias=topic}
-     * @throws RefusedException naming the entry that is wrong
+     * Creates the mapping.
+     *
+     * @param aliases a list in the form {@code alias=topic, alias=topic}
+     * @throws RefusedException if an entry is invalid; the message names the entry
      */
     public Names(String aliases) {
         for (String entry : aliases.split(",", -1)) {
@@ -50,19 +56,23 @@ public final class Names {
         if (!legal(alias, MAX_TOPIC_CHARACTERS) || groupOf(alias) != null || topic.isEmpty()) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "topicAliases: RocketMQ cannot call '" + topic + "' '" + alias + "'");
+                    "topicAliases: '"
+                            + alias
+                            + "' is not a valid RocketMQ alias for topic '"
+                            + topic
+                            + "'");
         }
         if (topicsByAlias.put(alias, topic) != null || aliasesByTopic.put(topic, alias) != null) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "topicAliases: '" + alias + "' or '" + topic + "' is there twice");
+                    "topicAliases: '" + alias + "' or '" + topic + "' is listed more than once");
         }
     }
 
     /**
-     * The topic that a client's name means.
+     * Returns the Mortise topic name for a RocketMQ name.
      *
-     * @throws RefusedException INVALID_TOPIC_NAME
+     * @throws RefusedException INVALID_TOPIC_NAME if the name is invalid or collides with another
      */
     public String stored(String name) {
         String aliased = topicsByAlias.get(name);
@@ -87,7 +97,10 @@ public final class Names {
         return stored;
     }
 
-    /** What clients call a topic; null if it is too long for them, or an alias has its name. */
+    /**
+     * Returns the RocketMQ name of a Mortise topic, or null if that name would be too long or is
+     * taken by an alias or reserved.
+     */
     public @Nullable String spelled(String topic) {
         String alias = aliasesByTopic.get(topic);
         if (alias != null) {
@@ -105,7 +118,9 @@ public final class Names {
                 : name;
     }
 
-    /** The group whose retry or dead-letter topic a client's name is, or null. */
+    /**
+     * Returns the group that owns a retry or dead-letter topic, or null for any other topic name.
+     */
     public static @Nullable String groupOf(String name) {
         if (name.startsWith(RETRY)) {
             return name.substring(RETRY.length());
@@ -114,8 +129,10 @@ public final class Names {
     }
 
     /**
+     * Validates a group name.
+     *
      * @return {@code group}
-     * @throws RefusedException INVALID_REQUEST: it is no name of a group
+     * @throws RefusedException INVALID_REQUEST if the name is invalid
      */
     public static String checkGroup(String group) {
         if (!legal(group, MAX_GROUP_CHARACTERS) || group.contains("%-%") || group.contains("%-|")) {
@@ -150,7 +167,7 @@ public final class Names {
         String shown = name.length() > most ? name.substring(0, most) + "..." : name;
         return new RefusedException(
                 reason,
-                "%s '%s' is not 1 to %d characters of [%%|a-zA-Z0-9_-]; write %% for a dot"
+                "%s '%s' must consist of 1 to %d characters of [%%|a-zA-Z0-9_-]; write %% for a dot"
                         .formatted(kind, shown, most));
     }
 }

@@ -10,18 +10,18 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 
 /**
- * A message as RocketMQ's clients know it, by remoting or gRPC.
+ * A RocketMQ message, for both remoting and gRPC.
  *
- * @param properties the system's and the user's; not copied, and the holder's to change
- * @param body uncompressed; not copied
- * @param flag the application's own number
- * @param bornMillis when the producer made it, since 1970
- * @param bornHost the producer; resolved
- * @param reconsumeTimes how often a consumer has sent it back
+ * @param properties the system and user properties; not copied, and the owner may modify them
+ * @param body the uncompressed body; not copied
+ * @param flag an application-defined value
+ * @param bornMillis when the producer created the message, in milliseconds since the epoch
+ * @param bornHost the producer's resolved address
+ * @param reconsumeTimes how often a consumer has sent the message back
  * @param compressed one byte with RocketMQ's compression type, then the body as a remoting producer
  *     compressed it; null if there is none
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record RocketMessage(
         Map<String, String> properties,
         byte[] body,
@@ -41,12 +41,12 @@ public record RocketMessage(
         this(properties, body, flag, bornMillis, bornHost, reconsumeTimes, null);
     }
 
-    /** Whether it was sent as a half message. */
+    /** Returns true if the message was sent as a half message. */
     public boolean transactional() {
         return Boolean.parseBoolean(properties.get(Properties.TRANSACTIONAL));
     }
 
-    /** The same, sent back so many times; the two share their properties. */
+    /** Returns a copy with the given reconsume count. The copy shares this message's properties. */
     public RocketMessage reconsumed(int times) {
         return new RocketMessage(properties, body, flag, bornMillis, bornHost, times, compressed);
     }

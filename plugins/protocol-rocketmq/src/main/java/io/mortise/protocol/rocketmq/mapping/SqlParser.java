@@ -215,7 +215,10 @@ final class SqlParser {
                         order(term, negated ? ">" : "<=", high)));
     }
 
-    /** A missing property or an empty text gives false, with NOT too. */
+    /**
+     * Parses CONTAINS, STARTSWITH or ENDSWITH. A missing property or an empty search string yields
+     * false, even with NOT.
+     */
     private Condition search(Term term, boolean negated) {
         BiPredicate<String, String> test = SEARCHES.get(word);
         next();
@@ -246,7 +249,8 @@ final class SqlParser {
             return unary();
         } else if (accept("-")) {
             Term operand = unary();
-            // A negated condition is no number. BETWEEN would evaluate it twice at each level.
+            // A condition is not a number, and BETWEEN would evaluate it twice at each nesting
+            // level.
             require(!(operand instanceof Condition));
             return properties -> SqlValues.negate(operand.evaluate(properties));
         } else if (accept("NOT")) {
@@ -277,7 +281,9 @@ final class SqlParser {
         return properties -> operand.evaluate(properties) instanceof Boolean value ? !value : null;
     }
 
-    /** A property by itself is never true, because it is a text. */
+    /**
+     * Converts a term to a condition. A property by itself is never true, because it is a string.
+     */
     private static Condition condition(Term term) {
         if (term instanceof Condition condition) {
             return condition;

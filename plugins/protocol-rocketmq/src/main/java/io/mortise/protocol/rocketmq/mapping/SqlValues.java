@@ -23,10 +23,13 @@ final class SqlValues {
         return compare(left, right) == 0;
     }
 
-    /** Two texts are compared as numbers. Values that cannot be compared give -1. */
+    /**
+     * Compares two values. Two strings are compared as numbers, and incomparable values yield -1.
+     */
     static int compare(Object left, Object right) {
         if (left instanceof Boolean && right instanceof String) {
-            throw new IllegalArgumentException("a text must be on the left of a boolean");
+            throw new IllegalArgumentException(
+                    "a string that is compared with a boolean must be the left operand");
         }
         Object first = convert(left, right);
         Object second = convert(right, left);

@@ -19,13 +19,13 @@ import java.util.Map;
 import java.util.zip.CRC32;
 
 /**
- * Writes messages of one topic as RocketMQ stores them, which is how remoting's clients get them.
- * Not thread-safe.
+ * Encodes the messages of one topic in RocketMQ's storage format, in which remoting clients receive
+ * them. Not thread-safe.
  */
 public final class StoredForm {
     private static final int MAGIC = 0xDAA320A7;
 
-    /** Of a message whose topic's length takes two bytes; clients know it from 5.1 on. */
+    /** The magic number of a message with a two-byte topic length. Clients support it since 5.1. */
     private static final int MAGIC_LONG_TOPIC = 0xDAA320AB;
 
     private static final int BORN_HOST_V6 = 1 << 4;
@@ -35,14 +35,17 @@ public final class StoredForm {
 
     private final CRC32 checksum = new CRC32();
 
-    /** What comes before a body, gathered: each write to a ByteBuf has checks of its own. */
+    /**
+     * Collects the fields that precede the body, to avoid the checks of many separate ByteBuf
+     * writes.
+     */
     private final ByteBuffer head = ByteBuffer.allocate(MAX_HEAD_BYTES);
 
     private final Topic topic;
     private final String name;
     private final int magic;
 
-    /** The name behind its length. */
+    /** The topic name, prefixed with its length. */
     private final byte[] sizedName;
 
     private final byte[] storeAddress;
@@ -50,8 +53,10 @@ public final class StoredForm {
     private final byte[] brokerProperties;
 
     /**
-     * @param name of the topic, as the client is to see it
-     * @param storeHost where the client reaches this broker
+     * Creates an encoder for one topic.
+     *
+     * @param name the topic name that the client sees
+     * @param storeHost the address at which the client reaches this broker
      */
     public StoredForm(Topic topic, String name, InetSocketAddress storeHost, String clusterName) {
         this.topic = topic;
@@ -83,7 +88,7 @@ public final class StoredForm {
         return name;
     }
 
-    /** Writes a message of the log, of any protocol. */
+    /** Writes a stored message, which may come from any protocol. */
     public void write(ByteBuf out, int partition, StoredMessage stored) {
         ByteBuf own = stored.reserved(MessageMapping.LETTER);
         write(
@@ -98,9 +103,9 @@ public final class StoredForm {
     }
 
     /**
-     * Writes a message that differs from what the log has, or is in none.
+     * Writes a message that differs from its stored record or is not in any log.
      *
-     * @param position as {@link MessageIds#position(Topic, int, long)}
+     * @param position see {@link MessageIds#position(Topic, int, long)}
      */
     public void write(
             ByteBuf out,
@@ -147,7 +152,7 @@ public final class StoredForm {
         }
         head.putLong(storeMillis).put(storeAddress).putInt(storePort);
         head.putInt(own.getInt(MessageMapping.RECONSUME_TIMES));
-        head.putLong(0); // the half message that it came from
+        head.putLong(0); // the prepared transaction offset
         head.putInt(bodyBytes);
 
         int from = MessageMapping.propertiesIndex(own);

@@ -1,6 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** RocketMQ's names and messages, and what they are in the log: docs/mapping.md. Pure. */
+/**
+ * Maps RocketMQ names and messages to topics and records, as docs/mapping.md describes. Performs no
+ * I/O.
+ */
 @NullMarked
 package io.mortise.protocol.rocketmq.mapping;
 

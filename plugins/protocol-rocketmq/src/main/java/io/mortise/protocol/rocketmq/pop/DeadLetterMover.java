@@ -29,8 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Moves the dead messages of a group's queue to its topic {@code %DLQ%group}. The queue keeps each
- * until it is durable there. Used on one loop.
+ * Moves dead messages from a group's queue to the topic {@code %DLQ%group}. The queue keeps each
+ * message until it is durable in that topic. Confined to one event loop.
  */
 final class DeadLetterMover implements QueueListener {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
@@ -59,7 +59,7 @@ final class DeadLetterMover implements QueueListener {
         this.topic = topic;
         this.loop = loop;
         this.moved = moved;
-        this.sender = new Sender(services, loop, () -> {}); // the prefetch bounds what waits
+        this.sender = new Sender(services, loop, () -> {}); // the prefetch limits the pending sends
         this.consumer = queue.consumeDead(new ConsumerSpec(loop, PREFETCH, 0, true), this);
     }
 
@@ -95,7 +95,8 @@ final class DeadLetterMover implements QueueListener {
                     public void refused(Refusal refusal) {
                         if (!failing) {
                             LOG.warn(
-                                    "Dead letters of group '{}' stay in its queue for now: {}",
+                                    "Cannot move dead letters of group '{}' to its dead-letter"
+                                        + " topic; they stay in the queue and will be retried: {}",
                                     group.name(),
                                     refusal);
                         }
@@ -111,12 +112,15 @@ final class DeadLetterMover implements QueueListener {
         gone = true;
     }
 
-    /** Whether the queue is gone. Any thread. */
+    /**
+     * Returns true if the queue has closed this consumer, for example because it was deleted.
+     * Thread-safe.
+     */
     boolean gone() {
         return gone;
     }
 
-    /** Any thread. */
+    /** Stops moving dead letters. Thread-safe. */
     void close() {
         loop.execute(consumer::close);
     }

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
  * connection, except for {@link #drop}.
  */
 public final class Holder {
-    /** The duration of each renewal, and so the time that a client has after a restart. */
+    /**
+     * The duration of each lease renewal, which is also the time that a client has to settle a
+     * message after a broker restart.
+     */
     static final long LEASE_MILLIS = TimeUnit.SECONDS.toMillis(60);
 
     /** Renewals stop after this time, as with RocketMQ's {@code renewMaxTimeMillis}. */
@@ -27,7 +30,7 @@ public final class Holder {
 
     private final Set<Held> messages = ConcurrentHashMap.newKeySet();
 
-    /** The last answer from each queue, in case it was lost. */
+    /** The last response from each queue, kept in case the client did not receive it. */
     private final Map<PopQueue, Attempt> attempts = new HashMap<>();
 
     private boolean released;
@@ -42,7 +45,7 @@ public final class Holder {
         messages.forEach(held -> held.queue.renew(held));
     }
 
-    /** Makes the messages visible again, because the client is gone. */
+    /** Makes the messages visible again after the client has left. */
     public void releaseAll() {
         released = true;
         attempts.clear();
@@ -54,8 +57,9 @@ public final class Holder {
     }
 
     /**
-     * A client that did not get an answer asks again with the same id. As in RocketMQ, that is no
-     * new delivery attempt in a FIFO group.
+     * Releases the messages of the last response if the client repeats its attempt id, which means
+     * that the response was lost. As in RocketMQ, this does not count as a delivery attempt in a
+     * FIFO group.
      */
     void asks(PopQueue queue, String attemptId) {
         Attempt last = attempts.remove(queue);
@@ -73,7 +77,7 @@ public final class Holder {
         }
     }
 
-    /** Stops renewing a lease. Any thread. */
+    /** Stops renewing a lease. Thread-safe. */
     void drop(Held held) {
         messages.remove(held);
     }

@@ -13,27 +13,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One request for messages, until it is answered. Used on its loop. */
+/** A pending request for messages from a POP queue. Confined to its event loop. */
 public final class Poll {
-    /** The longest invisible time, as in RocketMQ. */
+    /** The maximum invisible time, as in RocketMQ. */
     public static final long MAX_INVISIBLE_MILLIS = TimeUnit.HOURS.toMillis(12);
 
     private static final int MAX_MESSAGES = 1024;
     private static final int MAX_BYTES = 1024 * 1024;
 
-    /** Even who does not want to wait must give the queue time to look. */
+    /**
+     * The minimum wait. Even a poll that does not want to wait must give the queue time to deliver.
+     */
     private static final long MIN_WAIT_MILLIS = 200;
 
-    /** No poll waits longer. */
+    /** The maximum time that a poll waits for messages. */
     public static final long MAX_WAIT_MILLIS = 30_000;
 
-    /** Told once, on the loop; not after {@link #cancel}. */
+    /**
+     * Receives a poll's result once, on the poll's event loop. Not called after {@link #cancel}.
+     */
     @FunctionalInterface
     public interface Answer {
         /**
-         * Hands over the messages, all with one {@link Receipt#popMillis}.
+         * Called with the messages, which all have the same {@link Receipt#popMillis}.
          *
-         * @param messages none if the time is up, or there is a refusal
+         * @param messages the messages; empty if the poll timed out or was refused
          */
         void completed(List<Popped> messages, @Nullable Refusal refusal);
     }
@@ -51,7 +55,7 @@ public final class Poll {
     @Nullable Holder holder;
     String attemptId = "";
 
-    /** Where it waits. */
+    /** The consumer at which this poll is waiting. */
     @Nullable Taker taker;
 
     private final int batchSize;
@@ -60,7 +64,7 @@ public final class Poll {
     private long bytes;
     private boolean done;
 
-    /** Its time to wait begins now. */
+    /** Creates a poll and starts its timeout. */
     public Poll(EventExecutor loop, Filter filter, int batchSize, long waitMillis, Answer answer) {
         this.loop = loop;
         this.filter = filter;
@@ -73,17 +77,17 @@ public final class Poll {
                         TimeUnit.MILLISECONDS);
     }
 
-    /** Its messages are visible again after {@code millis}. */
+    /** Sets the time after which the polled messages become visible again. */
     public Poll invisibleFor(long millis) {
         invisibleMillis = millis;
         return this;
     }
 
     /**
-     * Its messages are invisible while their client is there.
+     * Keeps the polled messages invisible while the client is connected.
      *
-     * @param id the same as that of the client's last poll if it did not get the answer; may be
-     *     empty
+     * @param id the attempt id, which repeats that of the previous poll if the client missed its
+     *     response; may be empty
      */
     public Poll heldBy(Holder client, String id) {
         holder = client;
@@ -91,20 +95,20 @@ public final class Poll {
         return this;
     }
 
-    /** Asks for ordered delivery even if the group is no FIFO group. */
+    /** Requests ordered delivery even if the group is not a FIFO group. */
     public Poll inOrder(boolean wanted) {
         ordered = wanted;
         return this;
     }
 
-    /** Nobody waits for the answer any more. */
+    /** Cancels the poll without invoking its callback. */
     public void cancel() {
         if (end() && taker != null) {
             taker.withdraw(this);
         }
     }
 
-    /** It is answered now, with no message, unless it was before. */
+    /** Completes the poll with no messages, unless it is already complete. */
     public void giveUp() {
         if (!done) {
             cancel();
@@ -121,13 +125,13 @@ public final class Poll {
         return done;
     }
 
-    /** How many more messages it takes. */
+    /** Returns the number of additional messages that the poll accepts. */
     int room() {
         return bytes < MAX_BYTES ? batchSize - messages.size() : 0;
     }
 
     void add(Popped message, long tag) {
-        timeout.cancel(false); // From now on it waits only for the disk.
+        timeout.cancel(false); // The poll now waits only for its leases to become durable.
         messages.add(message);
         tags.add(tag);
         bytes += message.message().body().length;

@@ -20,11 +20,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * What one group has of one topic: the kernel's queue, and the messages that consumers hold. Any
- * thread.
+ * The POP state of one group and topic: the kernel queue and the messages that consumers hold.
+ * Thread-safe.
  */
 final class PopQueue {
-    /** After an ordered poll, the other polls of the group are ordered too for this time. */
+    /** How long after an ordered poll the group's other polls are also ordered. */
     private static final long ORDERED_MILLIS = 2 * Poll.MAX_WAIT_MILLIS;
 
     private record Place(int partition, long offset) {}
@@ -37,7 +37,7 @@ final class PopQueue {
     /** The messages whose leases are renewed for push consumers. Guarded by this object. */
     private final Map<Place, Holder.Held> held = new HashMap<>();
 
-    /** The takers of a queue that is not ordered, one for each loop. */
+    /** The consumers that unordered polls share, one for each event loop. */
     private final Map<EventExecutor, Taker> shared = new ConcurrentHashMap<>();
 
     private final Set<Taker> takers = ConcurrentHashMap.newKeySet();
@@ -52,7 +52,9 @@ final class PopQueue {
     private QueueOptions options;
     private long orderedUntilMillis;
 
-    /** Is made on {@code loop}, where dead letters are moved from now on. */
+    /**
+     * Creates the queue. Must be called on {@code loop}, which then also moves the dead letters.
+     */
     PopQueue(Services services, GroupId group, Topic topic, TopicQueue kernel, EventExecutor loop) {
         this.services = services;
         this.group = group;
@@ -74,12 +76,12 @@ final class PopQueue {
         return services.clock().wallMillis();
     }
 
-    /** Whether the kernel's queue is gone. */
+    /** Returns true if the kernel queue is no longer available. */
     boolean gone() {
         return deadLetters.gone();
     }
 
-    /** Has a poll answered, by the group's settings of now. On the poll's loop. */
+    /** Serves a poll with the group's current options. Must be called on the poll's event loop. */
     void serve(Poll poll, QueueOptions ofGroup) {
         boolean ordered = configure(poll, ofGroup);
         if (poll.holder != null) {
@@ -135,7 +137,10 @@ final class PopQueue {
         }
     }
 
-    /** Answers a poll whose messages are leased, or returns them if its client is gone. */
+    /**
+     * Completes a poll whose messages are leased, or returns them to the queue if the client has
+     * left.
+     */
     private void answer(Poll poll) {
         if (poll.done() || (poll.holder != null && poll.holder.released())) {
             poll.messages.forEach(it -> returnUndelivered(it.receipt()));
@@ -160,7 +165,10 @@ final class PopQueue {
         }
     }
 
-    /** The lock keeps a renewal from overwriting an invisible time that the client has set. */
+    /**
+     * Renews a lease. The lock prevents the renewal from overwriting an invisible time that the
+     * client has set.
+     */
     synchronized void renew(Holder.Held message) {
         Receipt receipt = message.receipt();
         if (gone() || nowMillis() - receipt.popMillis() >= Holder.MAX_HELD_MILLIS) {
@@ -197,7 +205,7 @@ final class PopQueue {
         return true;
     }
 
-    /** Its lowest unsettled offsets may be others now. */
+    /** Records that the lowest unsettled offsets may have changed. */
     void moved() {
         moved = true;
     }
@@ -205,7 +213,8 @@ final class PopQueue {
     /** See {@link PopQueues#acknowledge}. */
     CompletionStage<Boolean> settle(Receipt receipt, QueueLease.Outcome outcome, Executor loop) {
         stopRenewing(receipt);
-        // Until its time is up, only an earlier request for the same can have settled it.
+        // Within the invisible time, only an earlier request with the same receipt can have settled
+        // the message.
         boolean inTime = nowMillis() - receipt.popMillis() < receipt.invisibleMillis();
         return kernel.endLease(receipt.lease(), outcome, loop)
                 .thenApply(
@@ -227,7 +236,10 @@ final class PopQueue {
         return new Place(receipt.partition(), receipt.offset());
     }
 
-    /** Shows how far the group is where tools and pull consumers look for it. */
+    /**
+     * Commits the queue's positions as group offsets, where tools and pull consumers read them, if
+     * they may have changed.
+     */
     void commitIfMoved() {
         if (moved) {
             moved = false;

@@ -38,11 +38,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The POP queues of all groups, each opened by its first request. Whether a client may read is the
- * caller's to ask. Any thread; stages complete on any.
+ * Manages the POP queues of all groups and opens each on its first request. Callers must check
+ * authorization. Thread-safe; stages may complete on any thread.
  */
 public final class PopQueues implements Registration {
-    /** Of one group and topic; while so many are invisible, polls get no more. */
+    /**
+     * The maximum number of invisible messages per group and topic. At this limit, polls receive no
+     * more messages.
+     */
     private static final int MAX_INVISIBLE = 250_000;
 
     private static final QueueOptions OPTIONS =
@@ -74,9 +77,10 @@ public final class PopQueues implements Registration {
     }
 
     /**
-     * Has a poll answered. On its loop.
+     * Serves a poll. Must be called on the poll's event loop.
      *
-     * @param earliest whether a group without offsets begins at the first message however old
+     * @param earliest whether a group without offsets starts at the first message, regardless of
+     *     its age
      */
     public void poll(GroupId group, Topic topic, boolean earliest, Poll poll) {
         if (closed) {
@@ -160,16 +164,17 @@ public final class PopQueues implements Registration {
             return TopicQueue.EARLIEST;
         }
         services.warnings().backlogSkipped(group, partition);
-        return Math.max(0, partition.lastStableOffset() - 1); // RocketMQ pops the last message
+        return Math.max(
+                0, partition.lastStableOffset() - 1); // RocketMQ also starts with the last message
     }
 
-    /** The group may have read on by pulling since it last popped. */
+    /** Skips the messages that the group has consumed by pulling since it last used POP. */
     private CompletionStage<TopicQueue> skipWhatWasPulled(
             GroupId group, Topic topic, TopicQueue queue, Executor loop) {
         Predicate<TopicQueue.Position> overtaken =
                 at -> services.offsets().get(group, topic, at.partition()) > at.firstUnsettled();
-        // A queue that is still recovering only seems to be behind, and a seek would drop its
-        // leases. Counting waits until it has caught up.
+        // A recovering queue only appears to be behind, and a seek would drop its leases. counts()
+        // waits until recovery has caught up.
         return queue.positions(loop)
                 .thenCompose(
                         all ->
@@ -194,10 +199,10 @@ public final class PopQueues implements Registration {
     }
 
     /**
-     * The message is never delivered to the group again.
+     * Acknowledges a message, so that it is not delivered to the group again.
      *
-     * @return true once that outlives kill -9; false if the receipt is none, or the message became
-     *     visible again
+     * @return true once the acknowledgement is durable; false if the receipt is invalid or the
+     *     message has become visible again
      */
     public CompletionStage<Boolean> acknowledge(
             GroupId group, Topic topic, Receipt receipt, EventExecutor loop) {
@@ -208,7 +213,7 @@ public final class PopQueues implements Registration {
                 queue -> queue.settle(receipt, QueueLease.Outcome.ACKNOWLEDGED, loop));
     }
 
-    /** As {@link #acknowledge}, and the message goes to the group's dead letters. */
+    /** Like {@link #acknowledge}, but moves the message to the group's dead-letter topic. */
     public CompletionStage<Boolean> reject(
             GroupId group, Topic topic, Receipt receipt, EventExecutor loop) {
         return with(
@@ -219,9 +224,11 @@ public final class PopQueues implements Registration {
     }
 
     /**
-     * The message is visible again in {@code millis}. Earlier receipts of this delivery stay good.
+     * Makes the message visible again after {@code millis}. Earlier receipts of this delivery
+     * remain valid.
      *
-     * @return its new receipt; null where {@link #acknowledge} says false
+     * @return the new receipt, or null if the receipt is invalid or the message has become visible
+     *     again
      */
     public CompletionStage<@Nullable Receipt> changeInvisibleTime(
             GroupId group, Topic topic, Receipt receipt, long millis, EventExecutor loop) {
@@ -249,12 +256,13 @@ public final class PopQueues implements Registration {
         } else if (kernel.ready() && kernel.find(group.tenant(), key.queueName()) == null) {
             return CompletableFuture.completedFuture(false);
         }
-        // The receipt is from before a restart.
+        // The receipt was issued before a restart.
         return queue(group, topic, false, loop).thenCompose(action);
     }
 
     /**
-     * If the group pops that topic, it begins anew at that offset; completes once that is durable.
+     * Moves the group's POP queue for the topic, if there is one, to an offset. The stage completes
+     * when the change is durable.
      */
     public CompletionStage<Void> seek(GroupId group, Topic topic, int partition, long offset) {
         TopicQueue queue = kernel.find(group.tenant(), new Key(group, topic.id()).queueName());
@@ -266,22 +274,22 @@ public final class PopQueues implements Registration {
                         () -> {
                             PopQueue popped = opened(open.get(new Key(group, topic.id())));
                             if (popped != null) {
-                                popped.moved(); // a commit from before may have passed the seek
+                                popped.moved(); // an earlier commit may have overtaken the seek
                             }
                         });
     }
 
     /**
-     * How far a group is in one partition.
+     * A group's progress in one partition.
      *
-     * @param offset the first message that it has not acknowledged; -1 if it has no offset
-     * @param acknowledgedBeyond the number of later messages that it has acknowledged
+     * @param offset the first unacknowledged offset, or -1 if the group has no offset
+     * @param acknowledgedBeyond the number of later messages that the group has acknowledged
      */
     public record Standing(long offset, long acknowledgedBeyond) {}
 
     /**
-     * Returns how far a group is in each partition of a topic, whether it pops or pulls. The
-     * committed offset alone would count everything behind one unacknowledged message as backlog.
+     * Returns a group's progress in each partition of a topic, in POP or PULL mode. The committed
+     * offset alone would count every message after an unacknowledged one as backlog.
      */
     public CompletionStage<Map<Integer, Standing>> standings(
             GroupId group, Topic topic, Executor executor) {
@@ -296,7 +304,7 @@ public final class PopQueues implements Registration {
         return queue.positions(executor)
                 .handleAsync(
                         (all, _) -> {
-                            if (all != null) { // otherwise the queue was just deleted
+                            if (all != null) { // The result is null if the queue was just deleted.
                                 all.forEach(at -> addPopped(standings, at));
                             }
                             return standings;
@@ -304,7 +312,10 @@ public final class PopQueues implements Registration {
                         executor);
     }
 
-    /** A committed offset beyond the queue's means that the group has gone on by pulling. */
+    /**
+     * Applies the POP queue's position, unless the committed offset is higher, which means that the
+     * group continued by pulling.
+     */
     private static void addPopped(Map<Integer, Standing> standings, TopicQueue.Position at) {
         long acknowledged = Math.max(0, at.endOffset() - at.firstUnsettled() - at.unsettled());
         standings.computeIfPresent(
@@ -342,12 +353,15 @@ public final class PopQueues implements Registration {
                 });
     }
 
-    /** From now on, push consumers keep their leases when their connections close. */
+    /**
+     * Prepares for shutdown: from now on, push consumers keep their leases when their connections
+     * close.
+     */
     public void beginStop() {
         open.values().forEach(opening -> opening.thenAccept(PopQueue::beginStop));
     }
 
-    /** Call it while the plugin's loops still run. */
+    /** Closes all queues. Must be called while the plugin's event loops are still running. */
     @Override
     public void close() {
         closed = true;

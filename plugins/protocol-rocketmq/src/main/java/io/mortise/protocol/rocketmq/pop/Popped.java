@@ -5,16 +5,16 @@ package io.mortise.protocol.rocketmq.pop;
 import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 
 /**
- * A message that a poll got.
+ * A message delivered to a poll.
  *
- * @param message the receiver's to keep and change
- * @param storeMillis its record's timestamp, since 1970
- * @param returns how often the group had it before
+ * @param message the message, which the receiver owns and may modify
+ * @param storeMillis the record's timestamp, in milliseconds since the epoch
+ * @param returns the number of earlier deliveries to the group
  */
 public record Popped(RocketMessage message, long storeMillis, int returns, Receipt receipt) {
-    /** The property of a dead letter that names the topic it came from. */
+    /** The property that holds a dead letter's original topic. */
     public static final String DEAD_TOPIC = "DLQ_ORIGIN_TOPIC";
 
-    /** The property of a dead letter that has its id there. */
+    /** The property that holds a dead letter's original message id. */
     public static final String DEAD_MESSAGE_ID = "DLQ_ORIGIN_MESSAGE_ID";
 }

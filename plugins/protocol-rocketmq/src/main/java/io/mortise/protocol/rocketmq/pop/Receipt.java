@@ -7,13 +7,14 @@ import io.mortise.spi.queue.QueueLease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names one delivery of a message.
+ * Identifies one delivery of a message.
  *
- * @param popMillis when it was delivered, or when its invisible time was last changed, since 1970
- * @param invisibleMillis counted from then
+ * @param popMillis when the message was delivered or its invisible time was last changed, in
+ *     milliseconds since the epoch
+ * @param invisibleMillis the invisible time, counted from {@code popMillis}
  */
 public record Receipt(int partition, long offset, long popMillis, long invisibleMillis) {
-    /** Reads a {@link #handle}; null if the text is none. */
+    /** Parses a {@link #handle}, or returns null if it is malformed. */
     public static @Nullable Receipt parse(String handle) {
         String[] parts = handle.split(" ", 5);
         try {
@@ -29,7 +30,7 @@ public record Receipt(int partition, long offset, long popMillis, long invisible
         }
     }
 
-    /** As the receipt handle of gRPC. */
+    /** Encodes this receipt as a gRPC receipt handle. */
     public String handle() {
         return partition + " " + offset + " " + popMillis + " " + invisibleMillis;
     }

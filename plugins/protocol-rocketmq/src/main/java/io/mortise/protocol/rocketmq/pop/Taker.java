@@ -19,13 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A consumer of the kernel's queue that fills the polls of one loop and leases their messages. An
- * ordered queue gives a message group to one consumer at a time, so there each poll has a taker of
- * its own. Used on that loop.
+ * A consumer of the kernel queue that fills the polls of one event loop and leases their messages.
+ * An ordered queue assigns a message group to one consumer at a time, so each ordered poll has its
+ * own instance. Confined to that event loop.
  */
 final class Taker implements QueueListener {
     static final Refusal STOPPING =
-            new Refusal(Reason.SHUTTING_DOWN, "the broker stops serving RocketMQ");
+            new Refusal(Reason.SHUTTING_DOWN, "the RocketMQ plugin is stopping");
 
     private static final int MAX_SKIPPED_AT_ONCE = 512;
 
@@ -35,15 +35,18 @@ final class Taker implements QueueListener {
     private final QueueConsumer consumer;
     private final ArrayDeque<Poll> polls = new ArrayDeque<>(2);
 
-    /** The polls that got their messages in this run. */
+    /** The polls that were filled since the last flush. */
     private final List<Poll> filled = new ArrayList<>(2);
 
-    /** How many messages its polls take together. */
+    /** The total number of messages that the waiting polls accept. */
     private int wanted;
 
     private int prefetch;
 
-    /** How many a filter passed over in this run, and so how many more are asked for. */
+    /**
+     * The number of messages that filters skipped since the last flush. It determines the {@code
+     * extra} prefetch.
+     */
     private int skipped;
 
     private int extra;
@@ -68,7 +71,7 @@ final class Taker implements QueueListener {
         consumer.resume();
     }
 
-    /** A poll that got nothing waits no more. */
+    /** Removes a waiting poll that has received no messages. */
     void withdraw(Poll poll) {
         if (polls.remove(poll)) {
             wanted -= poll.room();
@@ -77,7 +80,7 @@ final class Taker implements QueueListener {
         }
     }
 
-    /** Tells the queue how many messages are wanted. */
+    /** Sets the consumer's prefetch to the number of messages wanted. */
     private void ask() {
         int now = polls.isEmpty() ? 0 : wanted + extra;
         if (now != prefetch) {
@@ -138,20 +141,23 @@ final class Taker implements QueueListener {
         }
         extra = Math.min(2 * skipped, MAX_SKIPPED_AT_ONCE);
         skipped = 0;
-        ask(); // first, because each lease frees room under the prefetch
+        ask(); // before leasing, because each lease frees prefetch capacity
         filled.forEach(this::lease);
         filled.clear();
         retireIfDone();
     }
 
-    /** A poll is answered when its leases are durable, so that its receipts outlive kill -9. */
+    /**
+     * Leases a poll's messages. The poll completes when the leases are durable, so that its
+     * receipts survive a crash.
+     */
     private void lease(Poll poll) {
         long millis = poll.holder == null ? poll.invisibleMillis : Holder.LEASE_MILLIS;
         poll.tags.forEach(tag -> consumer.lease(tag, poll.popMillis, millis));
         queue.answerAfter(consumer.settled(), poll);
     }
 
-    /** The plugin stops. */
+    /** Closes the consumer and fails the waiting polls when the plugin stops. */
     void close() {
         consumer.close();
         closed(STOPPING);

@@ -28,15 +28,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which clients are in which groups. Any thread. */
+/** Tracks the producer and consumer group memberships of remoting clients. Thread-safe. */
 public final class Clients {
     private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
     private static final int MAX_GROUPS_OF_CONNECTION = 10_000;
 
-    /** The groups of each kind that a connection may join however full the heap is. */
+    /**
+     * The number of producer groups, and of consumer groups, that a connection may join even when
+     * the heap is full.
+     */
     private static final int GROUPS_AT_FULL_HEAP = 32;
 
-    /** As in RocketMQ; clients send a heartbeat every 30 seconds. */
+    /** The heartbeat timeout, as in RocketMQ. Clients send a heartbeat every 30 seconds. */
     private static final long MAX_SILENT_MILLIS = 120_000;
 
     private final Services services;
@@ -45,8 +48,8 @@ public final class Clients {
     private final Map<RemotingConnection, Map<GroupId, Registration>> checkers = new HashMap<>();
 
     /**
-     * Members by group and by connection. Reads by group take no lock; all else that of the outer
-     * object.
+     * Members indexed by group and by connection. Reads by group need no lock; all other access
+     * holds the lock of the enclosing object.
      */
     private final class Memberships {
         final Map<GroupId, Map<RemotingConnection, Member>> byGroup = new ConcurrentHashMap<>();
@@ -58,7 +61,7 @@ public final class Clients {
             if (own.size() >= MAX_GROUPS_OF_CONNECTION && !own.containsKey(group)) {
                 throw new RefusedException(
                         Reason.QUOTA_EXCEEDED,
-                        "a connection is in " + MAX_GROUPS_OF_CONNECTION + " groups at most");
+                        "a connection can join at most " + MAX_GROUPS_OF_CONNECTION + " groups");
             }
             if (own.size() >= GROUPS_AT_FULL_HEAP && !own.containsKey(group)) {
                 services.admit("another group of this connection");
@@ -92,7 +95,10 @@ public final class Clients {
         this.services = services;
     }
 
-    /** On the member's loop. A group is told when its members, or their topics, change. */
+    /**
+     * Adds or updates a consumer, and notifies the group if its members or their topics changed.
+     * Must be called on the member's event loop.
+     */
     public synchronized void consuming(GroupId group, Member member) {
         if (!member.connection().ending()) {
             Member before = consumers.put(group, member);
@@ -106,15 +112,18 @@ public final class Clients {
         }
     }
 
-    /** Clients divide the queues by their ids, and cannot tell that they share one. */
+    /**
+     * Warns about a duplicate client id. Clients allocate queues by id and cannot detect duplicates
+     * themselves.
+     */
     private void warnOfTwin(GroupId group, Member member) {
         for (Member other : consumers.of(group).values()) {
             if (!other.connection().equals(member.connection())
                     && other.clientId().equals(member.clientId())
                     && !member.broadcasting()) {
                 LOG.warn(
-                        "The consumers at {} and {} have one client id in RocketMQ's group '{}':"
-                            + " both get the same messages. Give each an instanceName of its own",
+                        "The consumers at {} and {} have the same client id in RocketMQ group '{}',"
+                            + " so both receive the same messages. Give each a unique instanceName",
                         other.connection().address(),
                         member.connection().address(),
                         group.name());
@@ -124,8 +133,8 @@ public final class Clients {
     }
 
     /**
-     * Drops the consumers that heartbeats name no more. One that has stopped without saying so
-     * would keep its queues for as long as other clients use its connection.
+     * Removes consumers that no recent heartbeat has listed. Otherwise a consumer that stopped
+     * without unregistering would keep its queues for as long as other clients use its connection.
      */
     public synchronized void forgetSilentConsumers() {
         long oldest = services.clock().wallMillis() - MAX_SILENT_MILLIS;
@@ -138,7 +147,10 @@ public final class Clients {
         }
     }
 
-    /** On the member's loop. It is asked about its group's transactions from now on. */
+    /**
+     * Adds a producer and registers it for its group's transaction checks. Must be called on the
+     * member's event loop.
+     */
     public synchronized void producing(GroupId group, Member member, HalfMessages.Checker checker) {
         if (!member.connection().ending() && producers.put(group, member) == null) {
             checkers.computeIfAbsent(member.connection(), _ -> new HashMap<>())
@@ -178,12 +190,12 @@ public final class Clients {
         }
     }
 
-    /** In order of their ids. */
+    /** Returns the group's consumers, sorted by client id. */
     public List<Member> consumers(GroupId group) {
         return sorted(consumers.of(group));
     }
 
-    /** In order of their ids. */
+    /** Returns the group's producers, sorted by client id. */
     public List<Member> producers(GroupId group) {
         return sorted(producers.of(group));
     }
@@ -202,7 +214,7 @@ public final class Clients {
                 .toList();
     }
 
-    /** The producer of that client id that was heard of last, or null. */
+    /** Returns the most recently seen producer with this client id, or null. */
     public @Nullable Member producer(TenantId tenant, String clientId) {
         Member last = null;
         for (GroupId group : producerGroups(tenant)) {
@@ -216,12 +228,12 @@ public final class Clients {
         return last;
     }
 
-    /** The member on that connection, or null. */
+    /** Returns the group's consumer on this connection, or null. */
     public @Nullable Member consumer(GroupId group, RemotingConnection connection) {
         return consumers.of(group).get(connection);
     }
 
-    /** The newest subscription to a topic that any member has, or null. */
+    /** Returns the newest subscription to a topic among the group's members, or null. */
     public @Nullable Subscription subscription(GroupId group, String topic) {
         return consumers.of(group).values().stream()
                 .map(it -> it.subscriptions().get(topic))
@@ -230,7 +242,7 @@ public final class Clients {
                 .orElse(null);
     }
 
-    /** Empty before its first heartbeat. */
+    /** Returns the connection's client id, or an empty string before its first heartbeat. */
     synchronized String idOf(RemotingConnection connection) {
         return members(connection).map(Member::clientId).findAny().orElse("");
     }

@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.session;
 
-/** Serves requests of one code, on the connection's event loop. */
+/** Handles the requests with one request code, on the connection's event loop. */
 @FunctionalInterface
 public interface Handler {
-    /** Answers once, now or later; or throws what {@link Request#fail} takes. */
+    /**
+     * Responds to the request once, now or later, or throws an exception that {@link Request#fail}
+     * converts to a response.
+     */
     void handle(Request request);
 }

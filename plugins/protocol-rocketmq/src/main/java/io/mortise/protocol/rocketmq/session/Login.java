@@ -26,15 +26,15 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Who the requests of one connection come from. Each is signed by itself, alike in ACL 1.0 and 2.0:
- * HMAC-SHA1 over the values of its fields, in the order of their names, and its body. On the
- * connection's loop.
+ * Authenticates the requests of one remoting connection. Each request is signed individually, in
+ * the same way in ACL 1.0 and 2.0: HMAC-SHA1 over its field values, sorted by field name, and its
+ * body. Confined to the connection's event loop.
  */
 final class Login {
     private static final String ACCESS_KEY = "AccessKey";
     private static final String SIGNATURE = "Signature";
 
-    /** Clients up to 4.9.3 add this field after they have signed. */
+    /** A field that clients up to 4.9.3 add after signing the request. */
     private static final String UNSIGNED_FIELD = "_UNIQUE_KEY_QUERY";
 
     private static final int VERSION_4_9_3 = 399;
@@ -44,7 +44,7 @@ final class Login {
     private final Connection connection;
     private final Set<Principal> principals = new HashSet<>();
 
-    // The last client that was let in.
+    // The cached identity and credentials of the last authenticated request.
     private @Nullable Caller caller;
     private @Nullable String accessKey;
     private @Nullable SigningKey key;
@@ -60,7 +60,10 @@ final class Login {
         return caller != null;
     }
 
-    /** Null if {@link #verify} has to find out. */
+    /**
+     * Returns the cached caller if it is valid for this request, or null if {@link #verify} must be
+     * called.
+     */
     @Nullable Caller known(Command request) {
         if (caller == null || !Objects.equals(accessKey, request.fields().optional(ACCESS_KEY))) {
             return null;
@@ -75,7 +78,10 @@ final class Login {
         return holds ? caller : null;
     }
 
-    /** Tells {@code outcome} on the loop, either of the two. */
+    /**
+     * Authenticates a request and invokes {@code outcome} on the event loop with either the caller
+     * or a refusal.
+     */
     void verify(Command request, BiConsumer<@Nullable Caller, @Nullable Refusal> outcome) {
         String name = request.fields().optional(ACCESS_KEY);
         long version = security.version();
@@ -88,7 +94,7 @@ final class Login {
                                 name == null
                                         ? new Refusal(
                                                 Reason.NOT_AUTHENTICATED,
-                                                "No accessKey is configured: this broker wants"
+                                                "No accessKey is configured: this broker requires"
                                                         + " signed requests")
                                         : refusal);
                     } else if (principals.size() == MAX_PRINCIPALS
@@ -97,9 +103,9 @@ final class Login {
                                 null,
                                 new Refusal(
                                         Reason.NOT_AUTHORIZED,
-                                        "a connection acts for "
+                                        "a connection can be used by at most "
                                                 + MAX_PRINCIPALS
-                                                + " users at most"));
+                                                + " users"));
                     } else {
                         outcome.accept(admit(name, admission.principal(), version), null);
                     }

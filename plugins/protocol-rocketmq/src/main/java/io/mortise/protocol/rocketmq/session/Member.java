@@ -11,11 +11,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A client in a producer or consumer group, as its last heartbeat has it.
+ * A member of a producer or consumer group, as of its last heartbeat.
  *
- * @param seenMillis of that heartbeat, since 1970
- * @param data RocketMQ's ConsumerData as it came; empty for a producer
- * @param subscriptions by topic; a producer has none
+ * @param seenMillis the time of that heartbeat, in milliseconds since the epoch
+ * @param data RocketMQ's ConsumerData as received; empty for a producer
+ * @param subscriptions the subscriptions by topic; empty for a producer
  */
 public record Member(
         RemotingConnection connection,

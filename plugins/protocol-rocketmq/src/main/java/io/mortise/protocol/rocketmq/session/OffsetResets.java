@@ -19,15 +19,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Offsets that an operator has set while the group was consuming. Until a consumer has been told,
- * with its next pull, what it commits for that queue is from before and does not count. Any thread.
+ * Tracks offsets that an operator reset while the group was consuming. A consumer learns of a reset
+ * with its next pull. Until then its commits for that queue are stale and are ignored. Thread-safe.
  */
 public final class OffsetResets {
     private record Key(GroupId group, TopicId topic, int partition) {}
 
     /**
-     * @param broadcasting each of these has an offset of its own, and is yet to be told; if there
-     *     are none, whoever pulls first is told
+     * A reset that consumers have not yet received.
+     *
+     * @param broadcasting the broadcasting consumers still to be notified, each of which has its
+     *     own offset; if empty, the first consumer that pulls is notified
      */
     private record Reset(long offset, Set<RemotingConnection> broadcasting) {}
 
@@ -41,8 +43,10 @@ public final class OffsetResets {
     }
 
     /**
-     * @param members of the group
-     * @return completes once it holds for consumers that pop, too
+     * Resets a group's offset in one partition.
+     *
+     * @param members the group's current members
+     * @return a stage that completes when the reset also applies to POP consumers
      */
     public synchronized CompletionStage<Void> reset(
             GroupId group, Topic topic, int partition, long offset, List<Member> members) {
@@ -58,7 +62,7 @@ public final class OffsetResets {
         return pop.seek(group, topic, partition, offset);
     }
 
-    /** A consumer's commit. */
+    /** Applies a consumer's commit, unless a reset is pending for the queue. */
     public synchronized void commit(GroupId group, Topic topic, int partition, long offset) {
         offsets.admit(group, topic);
         Reset reset = untold(group, topic, partition);
@@ -67,7 +71,10 @@ public final class OffsetResets {
         }
     }
 
-    /** The offset that the consumer on that connection is to be told now, or -1. */
+    /**
+     * Returns the pending reset offset for the consumer on this connection and marks it as
+     * delivered, or returns -1 if there is none.
+     */
     public long take(GroupId group, Topic topic, int partition, RemotingConnection connection) {
         if (untold(group, topic, partition) == null) {
             return -1;
@@ -91,7 +98,10 @@ public final class OffsetResets {
         return untold.isEmpty() ? null : untold.get(new Key(group, topic.id(), partition));
     }
 
-    /** Not once the group has popped on from there, or was deleted. */
+    /**
+     * Returns true if the reset still applies. It no longer does once the group has advanced by POP
+     * or was deleted.
+     */
     private boolean holds(GroupId group, Topic topic, int partition, Reset reset) {
         return offsets.get(group, topic, partition) == reset.offset();
     }

@@ -10,12 +10,18 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Which orderly consumer has which queue. Kept in memory, as RocketMQ does. Any thread. */
+/**
+ * Tracks which orderly consumer holds the lock on each queue. As in RocketMQ, locks are kept only
+ * in memory. Thread-safe.
+ */
 public final class QueueLocks {
-    /** Clients renew every 20 seconds, and give a queue up 30 seconds after they last did. */
+    /**
+     * The lifetime of a lock. Clients renew every 20 seconds and give up a queue 30 seconds after
+     * the last renewal.
+     */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Locks of all groups, about 150 bytes each. */
+    /** The maximum number of locks across all groups. Each takes about 150 bytes. */
     static final int MAX_LOCKS = 100_000;
 
     private record Lease(String clientId, long sinceNanos) {}
@@ -28,7 +34,10 @@ public final class QueueLocks {
         this.clock = clock;
     }
 
-    /** Takes or renews; false while another client has it, or there are too many locks. */
+    /**
+     * Acquires or renews a lock. Returns false if another client holds it or the lock limit is
+     * reached.
+     */
     public synchronized boolean lock(GroupId group, GroupOffsets.QueueId queue, String clientId) {
         Map<GroupOffsets.QueueId, Lease> leases =
                 groups.computeIfAbsent(group, _ -> new HashMap<>());
@@ -46,7 +55,7 @@ public final class QueueLocks {
         return true;
     }
 
-    /** Does nothing unless that client has it. */
+    /** Releases a lock if this client holds it. */
     public synchronized void unlock(GroupId group, GroupOffsets.QueueId queue, String clientId) {
         Map<GroupOffsets.QueueId, Lease> leases = groups.get(group);
         if (leases != null) {
@@ -57,7 +66,7 @@ public final class QueueLocks {
         }
     }
 
-    /** Whether the group consumes in order. */
+    /** Returns true if the group holds any lock, which means that it consumes in order. */
     public synchronized boolean anyHeldBy(GroupId group) {
         return groups.getOrDefault(group, Map.of()).values().stream().anyMatch(this::holds);
     }

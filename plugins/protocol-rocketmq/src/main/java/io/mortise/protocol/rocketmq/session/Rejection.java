@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.session;
 
-/** Ends a request with a response code that no {@link io.mortise.spi.Reason} stands for. */
+/** Ends a request with a response code that has no corresponding {@link io.mortise.spi.Reason}. */
 public final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

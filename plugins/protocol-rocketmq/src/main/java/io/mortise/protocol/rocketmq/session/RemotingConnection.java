@@ -47,29 +47,32 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One client's connection. Requests begin in the order in which they come, and are answered as they
- * end. Everything happens on its event loop, unless it says otherwise.
+ * A remoting client connection. Requests start in arrival order, and responses are sent in
+ * completion order. Confined to the connection's event loop, unless a method states otherwise.
  */
 public final class RemotingConnection extends ChannelInboundHandlerAdapter
         implements FrameAssembler.Frames, FrameReservation.Reader, ConnectedClient {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingConnection.class);
 
-    /** RocketMQ's own limit of a frame. */
+    /** RocketMQ's maximum frame size. */
     private static final int MAX_FRAME_BYTES = 16 << 20;
 
-    /** Requests without an answer, past which the connection is not read. */
+    /** The number of unanswered requests at which reading from the connection pauses. */
     private static final int MAX_OPEN_REQUESTS = 32_768;
 
-    /** Of these, reads from the disk. */
+    /** The number of concurrent log reads at which reading from the connection pauses. */
     private static final int MAX_READS = 32;
 
-    /** Room for an answer to a pull of each of several queues before reading pauses. */
+    /** Allows pull responses for several queues to be buffered before reading pauses. */
     private static final WriteBufferWaterMark WRITE_BUFFER =
             new WriteBufferWaterMark(128 << 10, 512 << 10);
 
     private static final int SWEEP_SECONDS = 10;
 
-    /** As in RocketMQ, two minutes; clients send a heartbeat every 30 seconds. */
+    /**
+     * The idle timeout in sweeps: two minutes, as in RocketMQ. Clients send a heartbeat every 30
+     * seconds.
+     */
     private static final int MAX_SILENT_SWEEPS = 12;
 
     private final Connection connection;
@@ -117,7 +120,9 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
                                 this::sweep, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Message ids have room for an address, not for a name. */
+    /**
+     * Returns the broker address for message ids, which can hold an IP address but not a host name.
+     */
     private static InetSocketAddress storeHost(
             Broker.Endpoint advertised, InetSocketAddress local) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(advertised.host());
@@ -125,27 +130,27 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
                 literal == null ? local.getAddress() : literal, advertised.port());
     }
 
-    /** Any thread. */
+    /** Returns the connection's event loop. Thread-safe. */
     public EventLoop loop() {
         return channel.eventLoop();
     }
 
-    /** Any thread. */
+    /** Returns the underlying connection. Thread-safe. */
     public Connection connection() {
         return connection;
     }
 
-    /** Where this client is to reach the broker. */
+    /** Returns the endpoint that is advertised to this client. */
     public Broker.Endpoint endpoint() {
         return Listening.endpoint(services.broker(), connection);
     }
 
-    /** The same as message ids have it. Any thread. */
+    /** Returns the broker address that is encoded in message ids. Thread-safe. */
     public InetSocketAddress storeHost() {
         return storeHost;
     }
 
-    /** The client's, as {@code host:port}. Any thread. */
+    /** Returns the client's address as {@code host:port}. Thread-safe. */
     public String address() {
         return connection.remote().getAddress().getHostAddress()
                 + ":"
@@ -161,7 +166,8 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Whether an answer with messages is worth making: the client stays, and takes what it gets.
+     * Returns true if messages can be sent to the client: the connection is writable and is not
+     * closing.
      */
     public boolean takesMessages() {
         return !ending && channel.isWritable();
@@ -171,14 +177,18 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         return ending;
     }
 
-    /** Runs {@code end} when the connection closes or the plugin stops, unless it is taken back. */
+    /**
+     * Runs {@code end} when the connection closes or the plugin stops, unless the registration is
+     * closed first.
+     */
     public Registration whileOpen(Runnable end) {
         waits.add(end);
         return () -> waits.remove(end);
     }
 
     /**
-     * Counts a read of a log until the registration is closed, once: only so many go on at a time.
+     * Counts a log read towards the limit of concurrent reads. The registration must be closed
+     * exactly once.
      */
     public Registration beginRead() {
         reads++;
@@ -214,12 +224,18 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         channel.config().setAutoRead(!paused && !memory.isWaiting());
     }
 
-    /** Returns true while the broker has not taken what the client sent. */
+    /**
+     * Returns true while a received request is waiting for authentication or is blocked by
+     * backpressure.
+     */
     private boolean isHeldBack() {
         return verifying || sender.blocked();
     }
 
-    /** The signature covers the body, so a first request of any size must be read to its end. */
+    /**
+     * Returns true once a request was authenticated. The signature covers the body, so a first
+     * request of any size must be read completely.
+     */
     @Override
     public boolean isLoggedIn() {
         return login.hasSucceeded();
@@ -276,7 +292,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
                         MAX_FRAME_BYTES,
                         services.settings().maxMessageBytes() + Frames.MAX_HEADER_BYTES);
         if (length < Integer.BYTES || length > most) {
-            disconnect("a frame of " + length + " bytes; the limit is " + most);
+            disconnect("invalid frame length of " + length + " bytes; the limit is " + most);
             return -1;
         }
         return Integer.BYTES + length;
@@ -340,7 +356,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         closeIfDone();
     }
 
-    /** What one turn of the loop writes goes out together. */
+    /** Writes a frame. All frames of one event-loop iteration are flushed together. */
     void write(
             boolean binaryHeader,
             int code,
@@ -370,8 +386,8 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Sends the client a request that has no answer; not one with a body while it takes nothing.
-     * Any thread.
+     * Sends a one-way request to the client. A request with a body is dropped while the connection
+     * is not writable. Thread-safe.
      */
     public void tell(int code, byte[] body, @Nullable Object... fields) {
         execute(
@@ -390,9 +406,9 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Sends the client a request. Any thread.
+     * Sends a request to the client. Thread-safe.
      *
-     * @return its response; fails with a {@link Rejection} if none comes within ten seconds
+     * @return the response; fails with a {@link Rejection} if none arrives within ten seconds
      */
     public CompletionStage<Command> call(int code, byte[] body, @Nullable Object... fields) {
         var call = new CompletableFuture<Command>();
@@ -401,7 +417,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
                         call.completeExceptionally(
                                 new Rejection(
                                         ResponseCode.CONSUME_MSG_TIMEOUT,
-                                        "the client at " + address() + " does not answer"));
+                                        "the client at " + address() + " did not respond"));
         boolean running =
                 execute(
                         () -> {
@@ -452,21 +468,23 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     private void sweep() {
         readers.closeIdle();
         if (!memory.isWaiting() && ++silentSweeps > MAX_SILENT_SWEEPS) {
-            disconnect("silent for two minutes");
+            disconnect("no data received for two minutes");
         }
     }
 
-    /** Closes the connection if it acts for one of them. Any thread. */
+    /** Closes the connection if one of the revoked principals has used it. Thread-safe. */
     public void revoke(Set<Principal> principals) {
         execute(
                 () -> {
                     if (login.actsForOneOf(principals)) {
-                        disconnect("its user was removed, or has another secret");
+                        disconnect("its user was removed or the user's secret changed");
                     }
                 });
     }
 
-    /** Reads no more, and closes when what was read is answered. Any thread. */
+    /**
+     * Stops reading and closes the connection once all received requests are answered. Thread-safe.
+     */
     public void drain() {
         execute(
                 () -> {

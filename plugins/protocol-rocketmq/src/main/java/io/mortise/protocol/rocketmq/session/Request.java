@@ -24,7 +24,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A request that is to be answered once; later answers are dropped. On its connection's loop. */
+/**
+ * A remoting request. It is answered once, and later responses are dropped. Confined to the
+ * connection's event loop.
+ */
 public final class Request {
     private static final int MAX_REMARK_CHARACTERS = 1000;
 
@@ -56,10 +59,10 @@ public final class Request {
     }
 
     public Command command() {
-        return Objects.requireNonNull(command, "the request's bytes were let go");
+        return Objects.requireNonNull(command, "the request's command was already released");
     }
 
-    /** Lets go of its fields and body, for a request that waits and needs them no more. */
+    /** Releases the fields and body of a waiting request that no longer needs them. */
     public void forgetCommand() {
         command = null;
     }
@@ -68,7 +71,7 @@ public final class Request {
         return command().fields();
     }
 
-    /** The body as a JSON object. */
+    /** Parses the body as a JSON object. */
     public Fields json() {
         return JsonReader.object(command().body());
     }
@@ -82,7 +85,9 @@ public final class Request {
     }
 
     /**
-     * @throws RefusedException the client was not let in
+     * Returns the authenticated caller.
+     *
+     * @throws RefusedException if authentication failed
      */
     public Caller caller() {
         if (caller == null) {
@@ -91,12 +96,12 @@ public final class Request {
         return caller;
     }
 
-    /** Answers with success; {@code fields} are name, value, name, value. */
+    /** Sends a success response. {@code fields} contains alternating names and values. */
     public void reply(@Nullable Object... fields) {
         answer(ResponseCode.SUCCESS, null, Unpooled.EMPTY_BUFFER, fields);
     }
 
-    /** Answers with success and a body that {@link Json} writes. */
+    /** Sends a success response whose body is encoded by {@link Json}. */
     public void replyJson(Object body) {
         replyBytes(Json.text(body).getBytes(UTF_8));
     }
@@ -106,7 +111,9 @@ public final class Request {
     }
 
     /**
-     * @param body taken
+     * Sends a response, unless the request is one-way or already answered.
+     *
+     * @param body the response body; ownership is taken
      */
     public void answer(
             int code, @Nullable String remark, ByteBuf body, @Nullable Object... fields) {
@@ -122,8 +129,8 @@ public final class Request {
     }
 
     /**
-     * Answers with the code for a refusal, a {@link Rejection} or malformed input; all else is a
-     * bug.
+     * Responds with the code for a refusal, a {@link Rejection} or malformed input. Any other
+     * failure is treated as a bug.
      */
     public void fail(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -163,7 +170,7 @@ public final class Request {
         };
     }
 
-    /** Runs a step of the request; what it throws becomes the answer. */
+    /** Runs a step of the request and converts any exception to an error response. */
     public void attempt(Runnable step) {
         try {
             step.run();
@@ -172,7 +179,10 @@ public final class Request {
         }
     }
 
-    /** Goes on, on the loop, when {@code stage} completes; its failure becomes the answer. */
+    /**
+     * Runs {@code step} on the event loop when {@code stage} succeeds, and converts a failure to an
+     * error response.
+     */
     public <T> void after(CompletionStage<T> stage, Consumer<T> step) {
         stage.whenCompleteAsync(
                 (value, failure) -> {

@@ -1,9 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Remoting's connections, and what is known of the clients on them for as long as they are
- * connected.
- */
+/** Remoting connections and the state that is kept for their clients while they are connected. */
 @NullMarked
 package io.mortise.protocol.rocketmq.session;
 

@@ -20,21 +20,23 @@ import java.util.List;
 import javax.net.ssl.SSLException;
 
 /**
- * Lets each client of a listener without {@code tls} choose whether to encrypt, as RocketMQ's mode
- * {@code permissive} does. Those that do are shown a certificate that is made when the first one
- * comes and never stored: it keeps out who only listens, and proves nothing. Any thread.
+ * Lets each client choose whether to use TLS on a listener without a {@code tls} setting, like
+ * RocketMQ's {@code permissive} mode. The self-signed certificate is generated for the first TLS
+ * client and never stored. It protects against passive eavesdropping but does not authenticate the
+ * broker. Thread-safe.
  */
 public final class OptionalTls {
-    /** The first byte of a TLS handshake; no frame of remoting or HTTP/2 begins so. */
+    /** The first byte of a TLS handshake. No remoting or HTTP/2 connection starts with it. */
     private static final int HANDSHAKE = 0x16;
 
     private volatile @Nullable SslContext context;
 
     /**
-     * Prepares a connection, before the protocol adds its handlers. On the connection's loop.
+     * Prepares a connection before the protocol adds its handlers. Must be called on the
+     * connection's event loop.
      *
-     * @param protocol what is agreed on by ALPN, also where the listener has {@code tls}; null:
-     *     nothing
+     * @param protocol the ALPN protocol to negotiate, also on a listener with {@code tls}, or null
+     *     for none
      */
     public void add(Connection connection, @Nullable String protocol) {
         ChannelPipeline pipeline = connection.channel().pipeline();
@@ -56,7 +58,7 @@ public final class OptionalTls {
 
     private SslContext context() throws GeneralSecurityException, SSLException {
         SslContext made = context;
-        if (made == null) { // two loops may each make one, which does no harm
+        if (made == null) { // Two event loops may each create a context, which is harmless.
             var own = SelfSignedCertificate.create();
             made =
                     SslContextBuilder.forServer(own.key(), own.certificate())

@@ -18,8 +18,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * A new key and a certificate that it signed itself (RFC 5280, version 1). The JDK reads
- * certificates but has no public way to write one.
+ * A new private key and its self-signed certificate (RFC 5280, version 1). The certificate is
+ * encoded here because the JDK can read certificates but has no API to create them.
  */
 record SelfSignedCertificate(PrivateKey key, X509Certificate certificate) {
     private static final int INTEGER = 0x02;
@@ -69,7 +69,7 @@ record SelfSignedCertificate(PrivateKey key, X509Certificate certificate) {
         return der(tag, text.getBytes(UTF_8));
     }
 
-    /** A value of less than 64 KB. */
+    /** Encodes a DER value, which must be smaller than 64 KB. */
     private static byte[] der(int tag, byte[]... parts) {
         int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
         var out = new ByteArrayOutputStream();

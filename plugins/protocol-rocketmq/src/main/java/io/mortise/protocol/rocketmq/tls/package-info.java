@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** TLS on a port that also takes plain connections, as RocketMQ's clients expect it. */
+/** Supports TLS and plaintext connections on the same port, as RocketMQ clients expect. */
 @NullMarked
 package io.mortise.protocol.rocketmq.tls;
 

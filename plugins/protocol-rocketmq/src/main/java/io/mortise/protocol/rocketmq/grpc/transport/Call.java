@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 
-/** One call, which is one stream of HTTP/2. Used on the connection's loop. */
+/** A gRPC call, which is one HTTP/2 stream. Confined to the connection's event loop. */
 public final class Call {
-    /** Before each message: whether it is compressed, and its length. */
+    /** The size of the prefix of each message: a compression flag and the length. */
     static final int PREFIX_BYTES = 5;
 
     private static final AsciiString OK = AsciiString.cached("200");
@@ -36,20 +36,20 @@ public final class Call {
         this.headers = headers;
     }
 
-    /** Service and method, as {@code /package.Service/Method}. */
+    /** Returns the service and method in the form {@code /package.Service/Method}. */
     public String path() {
         return String.valueOf(headers.path());
     }
 
-    /** A header of the request, or the empty text. */
+    /** Returns a request header, or an empty string if it is absent. */
     public String header(AsciiString name) {
         CharSequence value = headers.get(name);
         return value == null ? "" : value.toString();
     }
 
     /**
-     * How long the client said it waits, from the call's start; {@link Long#MAX_VALUE} if it did
-     * not.
+     * Returns the client's timeout, measured from the start of the call, or {@link Long#MAX_VALUE}
+     * if it set none.
      */
     public long timeoutMillis() {
         String text = header(GRPC_TIMEOUT);
@@ -70,12 +70,17 @@ public final class Call {
         }
     }
 
-    /** Whether it was finished, cancelled by the client, or lost with its connection. */
+    /**
+     * Returns true if the call was finished, was cancelled by the client, or lost its connection.
+     */
     public boolean ended() {
         return ended;
     }
 
-    /** Runs {@code task} once when it has {@linkplain #ended ended}, instead of an earlier task. */
+    /**
+     * Sets the task that runs once when the call has {@linkplain #ended ended}. Replaces any
+     * earlier task.
+     */
     public void onEnd(Runnable task) {
         if (ended) {
             task.run();
@@ -84,7 +89,9 @@ public final class Call {
         }
     }
 
-    /** Sends a message, unless the call has ended. The array is not to be changed afterwards. */
+    /**
+     * Sends a message, unless the call has ended. The caller must not modify the array afterwards.
+     */
     public void send(byte[] message) {
         if (ended) {
             return;
@@ -96,12 +103,12 @@ public final class Call {
         connection.write(stream, message);
     }
 
-    /** Ends the call well, unless it has ended. */
+    /** Ends the call with status OK, unless it has already ended. */
     public void finish() {
         finish(GrpcStatus.OK, "");
     }
 
-    /** Ends the call, unless it has ended. */
+    /** Ends the call with the given status, unless it has already ended. */
     public void finish(GrpcStatus status, String description) {
         if (ended) {
             return;

@@ -2,14 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.grpc.transport;
 
-/** The service's end of one call. Told on the connection's loop; must not block. */
+/**
+ * Receives the request messages of one call. Invoked on the connection's event loop; must not
+ * block.
+ */
 @FunctionalInterface
 public interface CallListener {
-    /** Hands over a message, which is the listener's to keep. */
+    /** Called for each request message. The listener takes ownership of the array. */
     void message(byte[] message);
 
-    /** The client sends no more. */
+    /** Called when the client has finished sending. */
     default void halfClosed() {
-        // most calls end by themselves
+        // Most calls end without waiting for this event.
     }
 }

@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * The calls of one HTTP/2 connection. Closing its channel sends GOAWAY and gives calls a second to
- * end. Used on its loop.
+ * Manages the calls of one HTTP/2 connection. Closing the channel sends GOAWAY and gives calls one
+ * second to end. Confined to the connection's event loop.
  */
 public final class GrpcConnection {
     static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
@@ -45,10 +45,13 @@ public final class GrpcConnection {
     private static final int MAX_HEADER_BYTES = 16 * 1024;
     private static final int WINDOW_BYTES = 1024 * 1024;
 
-    /** Of requests that are not answered yet, and likewise of answers that are not read yet. */
+    /** The limit for the size of unanswered requests and, separately, of unread responses. */
     private static final long MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
-    /** A client that stops cancels all its calls at once; Netty's default is 200 in 30 s. */
+    /**
+     * The maximum number of stream resets in 30 s. Netty's default of 200 is too low, because a
+     * client that stops cancels all its calls at once.
+     */
     private static final int MAX_RESETS = 8 * MAX_CALLS;
 
     private final Channel channel;
@@ -63,7 +66,7 @@ public final class GrpcConnection {
     private boolean flushDue;
     private boolean loggedIn;
 
-    /** The calls that hold or await memory for a large request. */
+    /** The number of calls that hold or await memory for a large request. */
     private int reservingCalls;
 
     private long requestBytes;
@@ -97,17 +100,21 @@ public final class GrpcConnection {
             if (begins && memory.isActive()) {
                 reservingCalls++;
                 if (memory.isWaiting() && reservingCalls > 1) {
-                    // Waiting stops the connection, so the other call could never end.
+                    // Waiting suspends reading from the connection, so the other call could never
+                    // finish.
                     refuse(
-                            "there is no memory for several large requests of one connection now;"
-                                    + " send this one again");
+                            "not enough memory for concurrent large requests on one connection;"
+                                    + " retry this request");
                 } else if (memory.isWaiting()) {
                     channel.config().setAutoRead(false);
                 }
             }
         }
 
-        /** Makes way for a large request, which can wait only while no other call holds memory. */
+        /**
+         * Releases a small request's reservation, because a large request can wait only while no
+         * other call holds memory.
+         */
         private void releaseSmall() {
             if (reader.declaredBytes() <= MemoryBudget.SMALL_BYTES) {
                 release();
@@ -147,10 +154,11 @@ public final class GrpcConnection {
     }
 
     /**
-     * Adds the handler of HTTP/2, which sends its settings at once: call it when TLS is in place.
+     * Adds the HTTP/2 handler to the channel. The handler sends its settings immediately, so TLS
+     * must already be set up.
      *
-     * @param sentBytes told the size of each message that is sent
-     * @param service begins each call
+     * @param sentBytes receives the size of each message that is sent
+     * @param service creates the listener for each new call
      */
     public GrpcConnection(
             Channel channel,
@@ -180,7 +188,7 @@ public final class GrpcConnection {
         loggedIn = true;
     }
 
-    /** Whether the client is so far behind with reading that it should be sent no more messages. */
+    /** Returns true if the client has too many unread responses to be sent more messages. */
     public boolean congested() {
         return unsentBytes > MAX_WAITING_BYTES
                 || (unsentBytes > MemoryBudget.SMALL_BYTES && budget.responseRoom() <= 0);
@@ -192,7 +200,9 @@ public final class GrpcConnection {
     }
 
     void write(int stream, byte[] message) {
-        if (unsentBytes > 4 * MAX_WAITING_BYTES) { // answers to polls from before it fell behind
+        if (unsentBytes
+                > 4 * MAX_WAITING_BYTES) { // Polls that began before the client fell behind can
+            // still add responses.
             channel.eventLoop().execute(ctx::close);
             return;
         }
@@ -212,7 +222,9 @@ public final class GrpcConnection {
         flushSoon();
     }
 
-    /** All answers of one turn of the loop go out in one write. */
+    /**
+     * Schedules a flush, so that all responses of one event-loop iteration are sent in one write.
+     */
     private void flushSoon() {
         if (!flushDue) {
             flushDue = true;
@@ -247,7 +259,8 @@ public final class GrpcConnection {
                 > Math.max(MAX_WAITING_BYTES, 2L * mostRequestBytes)) {
             call.finish(
                     GrpcStatus.RESOURCE_EXHAUSTED,
-                    "too many bytes of this connection wait for their answers");
+                    "too many request bytes on this connection are waiting for a response; retry"
+                            + " later");
         }
         try {
             stream.reader.read(data);
@@ -255,8 +268,8 @@ public final class GrpcConnection {
                 stream.reader.halfClosed();
             }
         } catch (RuntimeException bug) {
-            LOG.error("A call of {} failed", call.path(), bug);
-            call.finish(GrpcStatus.INTERNAL, "the broker failed; its log says why");
+            LOG.error("The RocketMQ gRPC call {} failed", call.path(), bug);
+            call.finish(GrpcStatus.INTERNAL, "internal error; see the broker log for details");
         }
         if (streams.containsKey(id)) {
             stream.reserve();
@@ -338,7 +351,7 @@ public final class GrpcConnection {
                     if (context.channel().config().isAutoRead()) {
                         super.channelReadComplete(context);
                     } else {
-                        // The superclass would read on while a call waits for memory.
+                        // The superclass would keep reading while a call waits for memory.
                         flush(context);
                     }
                 }

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.grpc.transport;
 
-/** How a call ends for gRPC itself; a service's own verdict travels inside its messages. */
+/**
+ * The gRPC-level status of a call. The service reports its own status inside the response messages.
+ */
 public enum GrpcStatus {
     OK(0),
     INVALID_ARGUMENT(3),
@@ -19,7 +21,7 @@ public enum GrpcStatus {
         this.code = Integer.toString(code);
     }
 
-    /** As the trailer {@code grpc-status} has it. */
+    /** Returns the value of the {@code grpc-status} trailer. */
     String code() {
         return code;
     }

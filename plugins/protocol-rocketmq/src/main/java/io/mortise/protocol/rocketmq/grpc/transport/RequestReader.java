@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 
-/** Cuts what a client sends on one call into messages. Used on the connection's loop. */
+/** Splits the request bytes of one call into messages. Confined to the connection's event loop. */
 final class RequestReader {
     private static final AsciiString GRPC_ENCODING = AsciiString.cached("grpc-encoding");
     private static final byte[] NOTHING = {};
@@ -19,12 +19,15 @@ final class RequestReader {
     private final CallListener listener;
     private final int mostBytes;
 
-    /** The prefix as far as it has come. */
+    /** The bytes of the message prefix received so far. */
     private long prefix;
 
     private int prefixBytes;
 
-    /** Grows with what comes, not with what the prefix promises. */
+    /**
+     * The buffer for the current message. It grows with the bytes received, not with the declared
+     * length.
+     */
     private byte[] message = NOTHING;
 
     private int filled;
@@ -40,7 +43,10 @@ final class RequestReader {
         return call;
     }
 
-    /** What has come of the next message, and the last one, which the service may still hold. */
+    /**
+     * Returns the bytes received of the current message plus the size of the previous one, which
+     * the service may still hold.
+     */
     long heldBytes() {
         return (long) filled + lastBytes;
     }
@@ -61,7 +67,7 @@ final class RequestReader {
         filled = 0;
     }
 
-    /** Takes the next bytes, which are borrowed. */
+    /** Consumes the next bytes of the stream. The buffer is borrowed. */
     void read(ByteBuf data) {
         while (data.isReadable() && !call.ended()) {
             while (prefixBytes < Call.PREFIX_BYTES && data.isReadable()) {
@@ -123,13 +129,17 @@ final class RequestReader {
     }
 
     private void refuseSize() {
-        call.finish(GrpcStatus.RESOURCE_EXHAUSTED, "a request has at most " + mostBytes + " bytes");
+        call.finish(
+                GrpcStatus.RESOURCE_EXHAUSTED,
+                "the request exceeds the limit of " + mostBytes + " bytes");
     }
 
-    /** The client sends no more. */
+    /** Called when the client has finished sending. */
     void halfClosed() {
         if (prefixBytes > 0) {
-            call.finish(GrpcStatus.INVALID_ARGUMENT, "the request ends within a message");
+            call.finish(
+                    GrpcStatus.INVALID_ARGUMENT,
+                    "the request stream ended in the middle of a message");
         } else if (!call.ended()) {
             listener.halfClosed();
         }

@@ -1,6 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** gRPC over HTTP/2: calls, their messages as bytes, deadlines and statuses. Knows no service. */
+/**
+ * The gRPC transport over HTTP/2: calls, messages as bytes, deadlines and statuses. It is
+ * independent of any service.
+ */
 @NullMarked
 package io.mortise.protocol.rocketmq.grpc.transport;
 

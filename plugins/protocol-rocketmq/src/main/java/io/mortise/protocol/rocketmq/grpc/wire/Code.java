@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.grpc.wire;
 
-/** The status codes that the broker answers with. */
+/** The RocketMQ status codes that the broker sends. */
 public enum Code {
     OK(20000),
     MULTIPLE_RESULTS(30000),

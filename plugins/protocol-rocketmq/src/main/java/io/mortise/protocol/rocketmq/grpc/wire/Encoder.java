@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One message of Protocol Buffers that is being put together. Fields are written as they are given,
- * defaults too.
+ * Builds one Protocol Buffers message. Fields are written in the order in which they are added,
+ * including default values.
  */
 final class Encoder {
-    /** A value is a Long, Float, String, ByteString or an Encoder that is complete. */
+    /** A field whose value is a Long, Float, String, ByteString or completed Encoder. */
     private record Field(int number, Object value) {}
 
     private final List<Field> fields = new ArrayList<>();
@@ -34,7 +34,7 @@ final class Encoder {
         return add(number, value, CodedOutputStream.computeFloatSize(number, value));
     }
 
-    /** Leaves out a text that is empty. */
+    /** Adds a string field, unless the string is empty. */
     Encoder text(int number, String value) {
         return value.isEmpty()
                 ? this
@@ -52,7 +52,7 @@ final class Encoder {
         return add(number, value, head + value.size);
     }
 
-    /** A Duration, or a Timestamp since 1970; leaves out one that is negative. */
+    /** Adds a Duration or Timestamp field, unless the value is negative. */
     Encoder millis(int number, long millis) {
         return millis < 0
                 ? this

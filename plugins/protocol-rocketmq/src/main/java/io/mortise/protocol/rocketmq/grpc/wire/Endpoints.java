@@ -4,9 +4,9 @@ package io.mortise.protocol.rocketmq.grpc.wire;
 
 import com.google.protobuf.ByteString;
 
-/** Where a client reaches the broker, as the client wrote it. */
+/** The broker's endpoints, encoded exactly as the client sent them. */
 public record Endpoints(ByteString encoded) {
-    /** Whether it names no address. */
+    /** Returns true if the endpoints contain no address. */
     public boolean isEmpty() {
         return !Fields.of(encoded.toByteArray()).has(2);
     }

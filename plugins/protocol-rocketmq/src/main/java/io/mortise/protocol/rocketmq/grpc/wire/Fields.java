@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The fields of one message of Protocol Buffers, by number. Messages within are read when they are
- * asked for, so nothing recurses on a client's word. A field that is absent has its default; of one
- * that is repeated the last counts. Every method throws {@link MalformedMessageException}.
+ * The fields of one Protocol Buffers message, by number. Nested messages are parsed on demand, so a
+ * client cannot cause deep recursion. An absent field has its default value, and the last
+ * occurrence of a field wins. All methods throw {@link MalformedMessageException} on invalid input.
  */
 final class Fields {
     private static final int MAX_FIELDS = 16_384;
@@ -24,7 +24,7 @@ final class Fields {
 
     private int[] numbers = new int[8];
 
-    /** Each a Long or a ByteString. */
+    /** The field values, each a Long or a ByteString. */
     private Object[] values = new Object[8];
 
     private int count;
@@ -42,7 +42,9 @@ final class Fields {
                     case WireFormat.WIRETYPE_FIXED64 -> add(number, in.readFixed64());
                     default ->
                             throw new MalformedMessageException(
-                                    "field " + number + " has no type of proto3");
+                                    "field "
+                                            + number
+                                            + " has a wire type that proto3 does not support");
                 }
             }
         } catch (IOException broken) {
@@ -50,14 +52,15 @@ final class Fields {
         }
     }
 
-    /** Reads bytes that nobody changes any more. */
+    /** Parses a message without copying. The array must not be modified afterwards. */
     static Fields of(byte[] bytes) {
         return new Fields(UnsafeByteOperations.unsafeWrap(bytes));
     }
 
     private void add(int number, Object value) {
         if (count == MAX_FIELDS) {
-            throw new MalformedMessageException("a message has at most " + MAX_FIELDS + " fields");
+            throw new MalformedMessageException(
+                    "a protobuf message can have at most " + MAX_FIELDS + " fields");
         }
         if (count == numbers.length) {
             numbers = Arrays.copyOf(numbers, 2 * count);
@@ -87,7 +90,7 @@ final class Fields {
         if (values[at] instanceof Long value) {
             return value;
         }
-        throw new MalformedMessageException("field " + number + " is no number");
+        throw new MalformedMessageException("field " + number + " is not a number");
     }
 
     int int32(int number) {
@@ -111,7 +114,7 @@ final class Fields {
         return new Fields(bytes(number));
     }
 
-    /** A Duration, or a Timestamp since 1970, in milliseconds; -1 if it is absent. */
+    /** Returns a Duration or Timestamp field in milliseconds, or -1 if it is absent. */
     long millis(int number) {
         if (!has(number)) {
             return -1;
@@ -143,12 +146,13 @@ final class Fields {
         if (values[at] instanceof ByteString value) {
             return value;
         }
-        throw new MalformedMessageException("field " + numbers[at] + " is a number");
+        throw new MalformedMessageException(
+                "field " + numbers[at] + " is a number, but a length-delimited value is expected");
     }
 
     private static String text(ByteString bytes) {
         if (!bytes.isValidUtf8()) {
-            throw new MalformedMessageException("a text is not UTF-8");
+            throw new MalformedMessageException("a string field is not valid UTF-8");
         }
         return bytes.toStringUtf8();
     }

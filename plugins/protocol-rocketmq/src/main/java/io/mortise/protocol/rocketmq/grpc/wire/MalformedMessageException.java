@@ -4,7 +4,7 @@ package io.mortise.protocol.rocketmq.grpc.wire;
 
 import org.jspecify.annotations.Nullable;
 
-/** Bytes are no message of Protocol Buffers, or not the one that is expected. */
+/** Thrown when bytes are not a valid Protocol Buffers message of the expected type. */
 public final class MalformedMessageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

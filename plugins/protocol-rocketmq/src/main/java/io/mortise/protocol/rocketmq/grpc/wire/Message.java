@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A message with its system properties. Texts that are absent are empty, times are milliseconds,
- * and -1 if absent.
+ * A gRPC message with its system properties. Absent strings are empty. Times are in milliseconds,
+ * or -1 if absent.
  *
- * @param bornMillis since 1970, as is {@code deliveryMillis}
- * @param recoveryMillis how long after the send a transaction is first checked
+ * @param bornMillis the creation time since the epoch; {@code deliveryMillis} also counts from the
+ *     epoch
+ * @param recoveryMillis the delay between the send and the first transaction check
  */
 public record Message(
         Resource topic,
@@ -39,10 +40,11 @@ public record Message(
     private static final int GZIP = 2;
 
     /**
-     * What a consumer is told besides.
+     * The delivery metadata that a consumer receives with a message.
      *
-     * @param attempt from 1
-     * @param deadTopic where a dead letter came from, and {@code deadId} what it was called there
+     * @param attempt the delivery attempt, starting at 1
+     * @param deadTopic the original topic of a dead letter; {@code deadId} is its original message
+     *     id
      */
     public record Stored(
             long offset,
@@ -105,14 +107,17 @@ public record Message(
         return message.message(3, system).bytes(4, body);
     }
 
-    /** MD5, because the clients of each language spell a CRC-32 in another way. */
+    /**
+     * Returns the MD5 digest of the body. CRC-32 is not used, because each client language formats
+     * it differently.
+     */
     private String checksum() {
         try {
             MessageDigest digest = MessageDigest.getInstance("MD5");
             digest.update(body.asReadOnlyByteBuffer());
             return HexFormat.of().withUpperCase().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("this JDK has no MD5", absent);
+            throw new IllegalStateException("this JDK does not provide the MD5 algorithm", absent);
         }
     }
 }

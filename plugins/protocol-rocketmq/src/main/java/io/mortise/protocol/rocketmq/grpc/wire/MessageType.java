@@ -4,8 +4,8 @@ package io.mortise.protocol.rocketmq.grpc.wire;
 
 import java.util.List;
 
-/** What kind a message is of; the constants stand in the order of their numbers. */
-@SuppressWarnings("EnumOrdinal") // the order is the protocol's
+/** The type of a message. The constants are declared in the order of their wire numbers. */
+@SuppressWarnings("EnumOrdinal") // the ordinals are the wire numbers
 public enum MessageType {
     UNSPECIFIED,
     NORMAL,

@@ -5,22 +5,23 @@ package io.mortise.protocol.rocketmq.grpc.wire;
 import java.util.List;
 
 /**
- * What clients ask. Times are milliseconds, and -1 if absent. Each {@code read} takes bytes that
- * nobody changes any more, and throws {@link MalformedMessageException}.
+ * The request messages of the gRPC service. Times are in milliseconds, or -1 if absent. Each {@code
+ * read} method takes an array that must not be modified afterwards, and throws {@link
+ * MalformedMessageException} on invalid input.
  */
 public final class Requests {
     private static final int SQL = 2;
 
     private Requests() {}
 
-    /** One queue of a topic; -1 for whichever. */
+    /** A queue of a topic. An id of -1 means any queue. */
     public record MessageQueue(Resource topic, int id) {
         static MessageQueue read(Fields fields) {
             return new MessageQueue(Resource.read(fields.message(1)), fields.int32(2));
         }
     }
 
-    /** Tags, or a condition in SQL92. */
+    /** A tag expression or an SQL92 condition. */
     public record FilterExpression(boolean sql, String expression) {
         static FilterExpression read(Fields fields) {
             return new FilterExpression(fields.int32(1) == SQL, fields.text(2));
@@ -44,7 +45,7 @@ public final class Requests {
         }
     }
 
-    /** A producer's group has an empty name. */
+    /** A heartbeat request. For a producer, the group name is empty. */
     public record Heartbeat(Resource group, ClientType type) {
         public static Heartbeat read(byte[] bytes) {
             Fields fields = Fields.of(bytes);
@@ -59,8 +60,8 @@ public final class Requests {
     }
 
     /**
-     * A message stays invisible for {@code invisibleMillis}, or with {@code autoRenew} while its
-     * client is there.
+     * A request for messages. They stay invisible for {@code invisibleMillis} or, with {@code
+     * autoRenew}, while the client is connected.
      */
     public record ReceiveMessage(
             Resource group,
@@ -85,7 +86,7 @@ public final class Requests {
         }
     }
 
-    /** A message that a consumer has. */
+    /** Identifies a message that was delivered to a consumer. */
     public record Handle(String messageId, String receiptHandle) {}
 
     public record AckMessage(Resource group, Resource topic, List<Handle> entries) {
@@ -120,7 +121,10 @@ public final class Requests {
         }
     }
 
-    /** With neither {@code commit} nor {@code rollback} the producer does not know yet. */
+    /**
+     * A request to end a transaction. If neither {@code commit} nor {@code rollback} is set, the
+     * producer does not know the outcome yet.
+     */
     public record EndTransaction(
             Resource topic,
             String messageId,
@@ -164,7 +168,7 @@ public final class Requests {
         }
     }
 
-    /** Of UpdateOffset, and of GetOffset, which has no offset. */
+    /** An UpdateOffset request, or a GetOffset request, which has no offset. */
     public record GroupOffset(Resource group, MessageQueue queue, long offset) {
         public static GroupOffset read(byte[] bytes) {
             Fields fields = Fields.of(bytes);

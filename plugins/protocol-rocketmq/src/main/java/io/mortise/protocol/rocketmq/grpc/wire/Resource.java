@@ -3,12 +3,12 @@
 package io.mortise.protocol.rocketmq.grpc.wire;
 
 /**
- * A topic or a group.
+ * The name of a topic or group.
  *
- * @param namespace empty for none
+ * @param namespace the namespace, or an empty string if there is none
  */
 public record Resource(String namespace, String name) {
-    /** As remoting clients with that namespace spell it. */
+    /** Returns the name that a remoting client with the same namespace would use. */
     public String fullName() {
         if (namespace.isEmpty()) {
             return name;

@@ -6,14 +6,14 @@ import com.google.protobuf.ByteString;
 
 import java.util.List;
 
-/** What the broker answers, as bytes. Each answer has its status in field 1. */
+/** Encodes the responses of the gRPC service. The status of a response is field 1. */
 public final class Responses {
     private Responses() {}
 
     /**
-     * One queue of a topic as routes and assignments show it.
+     * A queue of a topic as it appears in routes and assignments.
      *
-     * @param id -1 for whichever
+     * @param id the queue id, or -1 for any queue
      */
     public record RoutedQueue(
             Resource topic,
@@ -32,7 +32,7 @@ public final class Responses {
                             .number(2, id)
                             .number(3, permission)
                             .message(4, broker);
-            // Packed, as proto3 writes it: the JavaScript client reads nothing else.
+            // Use packed encoding, as proto3 does: the JavaScript client accepts no other.
             byte[] types = new byte[accepted.size()];
             for (int i = 0; i < types.length; i++) {
                 types[i] = (byte) accepted.get(i).number();
@@ -41,7 +41,7 @@ public final class Responses {
         }
     }
 
-    /** What became of one message that was sent; texts that do not apply are empty. */
+    /** The send result of one message. Strings that do not apply are empty. */
     public record Sent(
             Status status,
             String messageId,
@@ -53,17 +53,20 @@ public final class Responses {
         return new Encoder().message(1, status.write());
     }
 
-    /** An answer of any method that has nothing but its status. */
+    /** Encodes a response that contains only a status, which is valid for any method. */
     public static byte[] status(Status status) {
         return of(status).toBytes();
     }
 
-    /** Of ChangeInvisibleDuration with the new handle, of RecallMessage with the message's id. */
+    /**
+     * Encodes a ChangeInvisibleDuration response with the new handle, or a RecallMessage response
+     * with the message id.
+     */
     public static byte[] text(String text) {
         return of(Status.OK).text(2, text).toBytes();
     }
 
-    /** Of GetOffset and QueryOffset. */
+    /** Encodes a GetOffset or QueryOffset response. */
     public static byte[] offset(long offset) {
         return of(Status.OK).number(2, offset).toBytes();
     }
@@ -92,7 +95,7 @@ public final class Responses {
         return answer.toBytes();
     }
 
-    /** With one status for each entry. */
+    /** Encodes an AckMessage response with one status for each entry. */
     public static byte[] acknowledged(List<Requests.Handle> entries, List<Status> statuses) {
         Encoder answer = of(Status.ofAll(statuses));
         for (int i = 0; i < entries.size(); i++) {
@@ -107,22 +110,22 @@ public final class Responses {
         return answer.toBytes();
     }
 
-    /** A part of the answer to ReceiveMessage or PullMessage. */
+    /** Encodes one message of a ReceiveMessage or PullMessage response stream. */
     public static byte[] message(Message message, Message.Stored stored) {
         return new Encoder().message(2, message.write(stored)).toBytes();
     }
 
-    /** The last part of the answer to ReceiveMessage. */
+    /** Encodes the last part of a ReceiveMessage response stream. */
     public static byte[] deliveryTime(long millis) {
         return new Encoder().millis(3, millis).toBytes();
     }
 
-    /** The last part of the answer to PullMessage. */
+    /** Encodes the last part of a PullMessage response stream. */
     public static byte[] nextOffset(long offset) {
         return new Encoder().number(3, offset).toBytes();
     }
 
-    /** The telemetry command that asks a producer how a transaction ended. */
+    /** Encodes the telemetry command that asks a producer for the outcome of a transaction. */
     public static byte[] recoverTransaction(
             Message message, Message.Stored stored, String transactionId) {
         return of(Status.OK)

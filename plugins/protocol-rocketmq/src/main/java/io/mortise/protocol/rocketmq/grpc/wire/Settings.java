@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What a client says of itself on its telemetry stream.
+ * The settings that a client reports on its telemetry stream.
  *
- * @param topics that a producer sends to
- * @param group of a consumer; a producer's has an empty name
- * @param language as remoting's LanguageCode names it
+ * @param topics the topics that a producer sends to
+ * @param group a consumer's group; the name is empty for a producer
+ * @param language the client's language as a name of remoting's LanguageCode
  */
 public record Settings(
         ClientType type,
@@ -27,9 +27,9 @@ public record Settings(
     public record Subscription(Resource topic, Requests.FilterExpression filter) {}
 
     /**
-     * The settings in a telemetry command; null if it is another one.
+     * Returns the settings in a telemetry command, or null if the command is of another type.
      *
-     * @throws MalformedMessageException it cannot be read
+     * @throws MalformedMessageException if the command is invalid
      */
     public static @Nullable Settings read(byte[] command) {
         Fields outer = Fields.of(command);
@@ -67,7 +67,10 @@ public record Settings(
         };
     }
 
-    /** The broker's answer to a producer: three attempts at a send, 10 ms to 1 s apart. */
+    /**
+     * Encodes the broker's settings for a producer: three send attempts, with a backoff from 10 ms
+     * to 1 s.
+     */
     public byte[] ofProducer(int maxBodyBytes) {
         var backoff = new Encoder().millis(1, 10).millis(2, 1000).fraction(3, 2);
         var publishing = new Encoder();
@@ -77,9 +80,9 @@ public record Settings(
     }
 
     /**
-     * The broker's answer to a consumer.
+     * Encodes the broker's settings for a consumer.
      *
-     * @param retryMillis the wait before each retry; the last holds for all later ones
+     * @param retryMillis the delay before each retry; the last value applies to all later retries
      */
     public byte[] ofConsumer(
             boolean fifo, int maxAttempts, List<Long> retryMillis, int batchSize, long pollMillis) {

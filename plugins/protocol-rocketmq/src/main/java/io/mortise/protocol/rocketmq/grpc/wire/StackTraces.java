@@ -5,20 +5,20 @@ package io.mortise.protocol.rocketmq.grpc.wire;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's answer to {@link #command}.
+ * A client's response to {@link #command}.
  *
- * @param text empty if it could not tell
+ * @param text the stack traces, or an empty string if the client could not provide them
  */
 public record StackTraces(String nonce, String text) {
-    /** The telemetry command that asks a client what its threads do. */
+    /** Encodes the telemetry command that requests a client's thread stack traces. */
     public static byte[] command(String nonce) {
         return Responses.of(Status.OK).message(6, new Encoder().text(1, nonce)).toBytes();
     }
 
     /**
-     * The answer in a telemetry command; null if it is another one.
+     * Returns the stack traces in a telemetry command, or null if the command is of another type.
      *
-     * @throws MalformedMessageException it cannot be read
+     * @throws MalformedMessageException if the command is invalid
      */
     public static @Nullable StackTraces read(byte[] command) {
         Fields outer = Fields.of(command);

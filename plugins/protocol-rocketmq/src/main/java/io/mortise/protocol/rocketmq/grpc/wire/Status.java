@@ -4,11 +4,11 @@ package io.mortise.protocol.rocketmq.grpc.wire;
 
 import java.util.List;
 
-/** The verdict on a request, or on one of its entries. */
+/** The result of a request or of one of its entries. */
 public record Status(Code code, String message) {
     public static final Status OK = new Status(Code.OK, "OK");
 
-    /** The verdict on a request from those on its entries, of which there is at least one. */
+    /** Combines the statuses of a request's entries into one. The list must not be empty. */
     public static Status ofAll(List<Status> entries) {
         Status first = entries.getFirst();
         return entries.stream().allMatch(each -> each.code == first.code)

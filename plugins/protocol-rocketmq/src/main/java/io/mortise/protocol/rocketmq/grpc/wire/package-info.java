@@ -1,8 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The messages of {@code apache.rocketmq.v2} that the broker reads and writes, with their field
- * numbers. Pure. Why there are no generated classes: docs/adr/0059-grpc-without-stubs.md.
+ * Encodes and decodes the {@code apache.rocketmq.v2} messages that the broker uses, by field
+ * number. Performs no I/O. docs/adr/0059-grpc-without-stubs.md explains why there are no generated
+ * classes.
  */
 @NullMarked
 package io.mortise.protocol.rocketmq.grpc.wire;

@@ -143,8 +143,7 @@ final class BrokerAdministration {
     private void addDeliveries(Map<String, Object> table) {
         Meter found = statistics.deliveries();
         table.put("getTransferredTps", tps(Meter.Counts::messages, found));
-        table.put(
-                "getTransferedTps", table.get("getTransferredTps")); // the spelling of RocketMQ 4.x
+        table.put("getTransferedTps", table.get("getTransferredTps")); // the 4.x spelling
         table.put("getFoundTps", tps(Meter.Counts::requests, found));
         table.put("getMissTps", tps(Meter.Counts::requests, statistics.emptyPulls()));
         table.put("getTotalTps", tps(Meter.Counts::requests, found, statistics.emptyPulls()));

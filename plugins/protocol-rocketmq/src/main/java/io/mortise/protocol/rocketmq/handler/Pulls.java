@@ -118,8 +118,8 @@ final class Pulls {
         if (known != null && known.version() >= fields.number("subVersion", 0)) {
             return known.filter();
         } else if (!fields.text("expressionType", "TAG").equals("SQL92")) {
-            return Filter
-                    .ALL; // clients also filter by tag, so the pull need not wait for a heartbeat
+            // Clients also filter by tag, so the pull need not wait for a heartbeat.
+            return Filter.ALL;
         }
         throw new Rejection(
                 ResponseCode.SUBSCRIPTION_NOT_EXIST,

@@ -164,8 +164,8 @@ public final class PopQueues implements Registration {
             return TopicQueue.EARLIEST;
         }
         services.warnings().backlogSkipped(group, partition);
-        return Math.max(
-                0, partition.lastStableOffset() - 1); // RocketMQ also starts with the last message
+        // As in RocketMQ, the group starts with the last message.
+        return Math.max(0, partition.lastStableOffset() - 1);
     }
 
     /** Skips the messages that the group has consumed by pulling since it last used POP. */

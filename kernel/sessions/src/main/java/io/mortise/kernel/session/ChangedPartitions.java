@@ -14,15 +14,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The partitions whose log or feed may have moved away from a {@link PositionTable}. Sessions whose
- * filters match in every topic examine only these, so connecting costs them nothing for the idle
- * partitions. One for each loop and tenant; used on that loop while all topics have feeds.
+ * Tracks the partitions whose log or feed may have advanced past a {@link PositionTable}. Sessions
+ * whose filters match in every topic examine only these partitions, so idle partitions add no cost
+ * to a connect. There is one instance per event loop and tenant, used on that loop while all topics
+ * have feeds.
  */
 final class ChangedPartitions {
     private final DeliveryLoop delivery;
     private final Set<PartitionKey> changed = new LinkedHashSet<>();
 
-    /** Filled by the threads that advance the logs. */
+    /** The partitions that have advanced. Filled by the threads that advance the logs. */
     private final Queue<PartitionKey> advanced = new ConcurrentLinkedQueue<>();
 
     private long tableId = -1;
@@ -37,8 +38,8 @@ final class ChangedPartitions {
     }
 
     /**
-     * Returns a new set. Any other partition of the table has a feed, and both the feed and the log
-     * end at the table's offset.
+     * Returns a new set of the partitions that may differ from the table. Every other partition of
+     * the table has a feed, and both the feed and the log end at the table's offset.
      */
     Set<PartitionKey> since(PositionTable table) {
         if (table.id() != tableId || delivery.feeds().version() != feedsVersion) {

@@ -10,14 +10,20 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Joins several confirmations into one, with the first refusal. Used on one loop. */
+/**
+ * Combines several confirmations into one callback, which receives the first refusal, or null if
+ * there was none. Confined to one event loop.
+ */
 final class Confirmations {
     private final Consumer<@Nullable Refusal> all;
     private int missing;
     private @Nullable Refusal first;
 
     /**
-     * @param missing how many there will be; with none, {@code all} is told soon
+     * Creates a combined confirmation.
+     *
+     * @param missing the number of confirmations to wait for; if 0, {@code all} is scheduled on the
+     *     loop immediately
      */
     Confirmations(Executor loop, int missing, Consumer<@Nullable Refusal> all) {
         this.missing = missing;

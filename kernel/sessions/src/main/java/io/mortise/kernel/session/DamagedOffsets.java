@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.TreeMap;
 
-/** Offsets that a scan passed over because they are damaged. */
+/** The offset ranges that a log scan skipped because they are damaged. */
 final class DamagedOffsets {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedOffsets.class);
 
@@ -29,14 +29,17 @@ final class DamagedOffsets {
         return below != null && offset < below.getValue();
     }
 
-    /** A note of a record that cannot be read stays; a record without note cannot be known. */
+    /**
+     * Logs the damaged ranges. Recovery keeps a session's entry for an unreadable record, but
+     * cannot detect an unreadable record that has no entry.
+     */
     void report(Partition partition) {
         ranges.forEach(
                 (from, to) ->
                         LOG.error(
-                                "{}: offsets {} to {} are damaged: an exactly-once publish there"
-                                        + " that its session had not noted yet would be stored"
-                                        + " again if its client repeats it",
+                                "Cannot recover QoS 2 publishes in log {}: offsets {} to {} are"
+                                    + " damaged. A publish in this range that its session had not"
+                                    + " yet recorded is stored again if the client retransmits it",
                                 partition.logId(),
                                 from,
                                 to - 1));

@@ -9,13 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Times at which stored sessions want to be looked at. Any thread. */
+/** The times at which stored sessions must be checked for a due will or expiry. Thread-safe. */
 final class Deadlines {
     private final ReentrantLock lock = new ReentrantLock();
     private final TimerWheel<String> wheel;
 
     /**
-     * @param nowMillis wall time
+     * Creates an empty set of deadlines.
+     *
+     * @param nowMillis the current wall-clock time
      */
     Deadlines(long nowMillis) {
         wheel = new TimerWheel<>(nowMillis);
@@ -30,7 +32,7 @@ final class Deadlines {
         }
     }
 
-    /** Removes and returns the keys whose time has come. */
+    /** Removes and returns the keys whose deadline has passed. */
     List<String> due(long nowMillis) {
         List<String> keys = new ArrayList<>();
         lock.lock();

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 
 /**
- * What an exactly-once publish carries in its record ({@link HeaderNames#EXACTLY_ONCE}), so that
- * recovery can tell which ones got their place before the session's own note of it was durable.
+ * The identity of an exactly-once publish, stored in its record header {@link
+ * HeaderNames#EXACTLY_ONCE}. Recovery uses it to find publishes that were appended before the
+ * session's journal entry for them was durable.
  *
- * @param sequence counts the session's exactly-once publishes from 1
- * @param identifier the client's, 1 to 65535
+ * @param sequence the number of the publish among the session's exactly-once publishes, from 1
+ * @param identifier the client's packet identifier, 1 to 65535
  */
 record ExactlyOnceId(long incarnation, long sequence, int identifier, String clientId) {
     private static final byte[] NAME = HeaderNames.EXACTLY_ONCE.getBytes(US_ASCII);
@@ -34,7 +35,7 @@ record ExactlyOnceId(long incarnation, long sequence, int identifier, String cli
                 .array();
     }
 
-    /** The first one among a record's headers, or null. */
+    /** Returns the first exactly-once id in a record's headers, or null if there is none. */
     static @Nullable ExactlyOnceId find(HeaderCursor headers) {
         while (headers.next()) {
             if (headers.named(NAME) && headers.valueLength() >= FIXED_BYTES) {

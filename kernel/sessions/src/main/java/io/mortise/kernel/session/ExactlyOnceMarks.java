@@ -28,9 +28,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 
 /**
- * From where recovery must look for exactly-once publishes, per partition that has any: a mark is
- * durable before the first one gets its place, and moves up once the sessions' own notes of all
- * below are durable. Any thread.
+ * Stores a mark for each partition with exactly-once publishes: the offset from which recovery must
+ * scan. The mark is durable before the first such publish is assigned an offset, and advances once
+ * the sessions' journal entries for all earlier publishes are durable. Thread-safe.
  */
 final class ExactlyOnceMarks implements ExactlyOnceGate {
     private static final Logger LOG = LoggerFactory.getLogger(ExactlyOnceMarks.class);
@@ -44,7 +44,9 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
         this.log = new StateLog<>("__mortise_exactly_once", new Codec(), services, counters);
     }
 
-    /** A mark's state is the offset that recovery reads from; an event is its new value. */
+    /**
+     * Encodes marks. The state is the offset that recovery scans from; an event is its new value.
+     */
     private static final class Codec implements StateCodec<Long> {
         @Override
         public @Nullable Long apply(String key, @Nullable Long current, @Nullable ByteBuf event) {
@@ -58,8 +60,8 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
 
         @Override
         public String afterDamage() {
-            return "QoS 2 publishes of partitions without a mark are not looked for: one whose"
-                    + " client repeats it may be stored again";
+            return "QoS 2 publishes cannot be recovered in partitions whose recovery mark was lost;"
+                    + " a retransmitted publish may be stored twice";
         }
 
         @Override
@@ -87,7 +89,10 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
         }
     }
 
-    /** The session's note of one publish to this partition is durable, or given up. */
+    /**
+     * Called when the session's journal entry for a publish to this partition is durable, or is no
+     * longer needed.
+     */
     void noted(LoopTurn turn, Topic topic, int partition, long generation) {
         Mark mark = marks.get(new PartitionKey(topic.id(), partition));
         if (mark != null) {
@@ -104,7 +109,7 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
                         first == null ? null : refusal -> first.written(turn, from, refusal));
     }
 
-    /** One partition's. */
+    /** The mark of one partition. */
     private final class Mark {
         private final PartitionKey key;
         private final ReentrantLock lock = new ReentrantLock();
@@ -112,8 +117,8 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
         private boolean durable;
         private boolean writing;
 
-        // Publishes under way are counted in two generations: once the older one is done with,
-        // the mark may move to the least offset that the younger one can have.
+        // Pending publishes are counted in two generations. Once the older generation has
+        // completed, the mark may advance to the lowest offset that the younger one can have.
         private long generation;
         private int older;
         private int younger;
@@ -124,13 +129,19 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
             this.key = key;
         }
 
-        /** What lies beyond may be cut, and its offsets given again. */
+        /**
+         * Returns the lowest offset that a new publish can get. Records above the high watermark
+         * may be truncated and their offsets reused.
+         */
         private static long least(Partition partition) {
             return partition.highWatermark();
         }
 
         /**
-         * @return the generation if it may go on at once, otherwise -1
+         * Registers a pending publish.
+         *
+         * @return its generation if it may proceed immediately, or -1 if {@code then} is called
+         *     later
          */
         long enter(LoopTurn turn, @Nullable Partition partition, LongConsumer then) {
             long end = partition == null ? 0 : least(partition);
@@ -156,10 +167,17 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
             return -1;
         }
 
-        /** Without a mark nothing goes on: it is written again until it is there. */
+        /**
+         * Handles the result of writing the first mark. Publishes cannot proceed without it, so a
+         * failed write is retried until it succeeds.
+         */
         void written(LoopTurn turn, long from, @Nullable Refusal refusal) {
             if (refusal != null) {
-                LOG.warn("Exactly-once mark of {} is written again: {}", key, refusal);
+                LOG.warn(
+                        "Cannot write the QoS 2 recovery mark of partition {}; its QoS 2 publishes"
+                                + " wait while the write is retried: {}",
+                        key,
+                        refusal);
                 log.services()
                         .scheduler()
                         .schedule(

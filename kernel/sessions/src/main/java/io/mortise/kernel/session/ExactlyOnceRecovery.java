@@ -35,10 +35,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Makes the sessions' notes of exactly-once publishes agree with the logs, after a start or a
- * failure: a record whose note was lost is noted again, and a note whose record was lost is
- * forgotten, so the client's repeat is taken for what it is. Looks only behind the marks of {@link
- * ExactlyOnceMarks}. Nothing is under way of the sessions that it looks at.
+ * Reconciles the sessions' journal entries for exactly-once publishes with the topic logs, after a
+ * start or a failure. A lost entry is restored from its record, and an entry whose record was lost
+ * is removed, so that a client's retransmission is handled correctly. Scans only from the marks of
+ * {@link ExactlyOnceMarks}. The sessions being recovered must have no pending operations.
  */
 final class ExactlyOnceRecovery {
     private static final long RETRY_NANOS = 20_000_000L;
@@ -54,7 +54,9 @@ final class ExactlyOnceRecovery {
     private final Set<String> pinned = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param wanted which sessions are looked at
+     * Creates a recovery run.
+     *
+     * @param wanted selects the shards whose sessions are recovered
      */
     ExactlyOnceRecovery(
             StateLog<StoredSession> sessions,
@@ -71,7 +73,7 @@ final class ExactlyOnceRecovery {
         this.newMarks = new StateWriter<>(marks, turn);
     }
 
-    /** Completes when all is agreed, durably. */
+    /** Starts the recovery. The stage completes when all corrections are durable. */
     CompletionStage<Void> run() {
         CompletableFuture<Void> all = new CompletableFuture<>();
         begin(all);
@@ -127,13 +129,13 @@ final class ExactlyOnceRecovery {
         done.complete(null);
     }
 
-    /** A session's identifier, and the record that it stands for. */
+    /** A session's packet identifier and the offset of the record that it refers to. */
     private record Known(String session, int identifier, long offset) {}
 
-    /** A record that its session does not know of. */
+    /** A record for which its session has no journal entry. */
     private record Missing(String session, ExactlyOnceId id, long offset) {}
 
-    /** One partition, from its mark on. */
+    /** Scans one partition, starting at its mark. */
     private final class Scan {
         private final Topic topic;
         private final int index;
@@ -142,7 +144,10 @@ final class ExactlyOnceRecovery {
         private final List<Missing> missing = new ArrayList<>();
         private final Set<Known> known = new HashSet<>();
 
-        /** Offsets of notes in a compacted topic, and those of them where another record stands. */
+        /**
+         * The offsets that journal entries refer to, if the topic is compacted. {@code taken} holds
+         * those of them at which the scan found a record.
+         */
         private Set<Long> noted = Set.of();
 
         private final Set<Long> taken = new HashSet<>();
@@ -163,7 +168,7 @@ final class ExactlyOnceRecovery {
             if (partition == null && absences++ < MAX_TRIES) {
                 later(this::begin);
             } else if (partition == null) {
-                done.complete(null); // its publishes wait for a leader as well
+                done.complete(null); // Publishes to this partition also wait for a leader.
             } else {
                 missing.clear();
                 known.clear();
@@ -183,7 +188,10 @@ final class ExactlyOnceRecovery {
             }
         }
 
-        /** Compaction takes records whose notes still count. */
+        /**
+         * Returns the offsets that journal entries refer to if the topic is compacted, because
+         * compaction removes records whose entries are still valid.
+         */
         private Set<Long> noted(Partition partition) {
             Set<Long> offsets = new HashSet<>();
             if (topic.config("cleanup.policy").contains("compact")) {
@@ -229,7 +237,7 @@ final class ExactlyOnceRecovery {
                 Partition partition,
                 long offset) {
             if (stored == null || stored.incarnation != id.incarnation()) {
-                return true; // nobody will repeat it
+                return true; // No client will retransmit it.
             }
             Place here = new Place(PartitionKey.of(partition), offset);
             if (here.equals(stored.inbound.get(id.identifier()))) {
@@ -266,7 +274,7 @@ final class ExactlyOnceRecovery {
             turn.run();
         }
 
-        /** Notes whose record is not where it was. */
+        /** Returns the journal entries whose record is no longer at the recorded offset. */
         private List<Known> lost(PartitionKey here) {
             List<Known> lost = new ArrayList<>();
             eachNote(
@@ -281,7 +289,7 @@ final class ExactlyOnceRecovery {
             return lost;
         }
 
-        /** Nothing stands there any more, and nothing else does instead. */
+        /** Returns true if compaction removed the record and no other record has its offset. */
         private boolean compacted(Place place) {
             long offset = place.offset();
             return noted.contains(offset) && offset < end && !taken.contains(offset);
@@ -303,7 +311,10 @@ final class ExactlyOnceRecovery {
             }
         }
 
-        /** A mark may move past what is noted durably alone. */
+        /**
+         * Completes the scan, or repeats it if a correction failed: a mark may only advance past
+         * publishes whose journal entries are durable.
+         */
         private void agreed(@Nullable Refusal refusal) {
             if (refusal == null) {
                 done.complete(null);

@@ -16,19 +16,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * What follows when the log of a shard of sessions failed and is read again: what its connections
- * were told may be lost, so they end, and once they have let go, exactly-once publishes are
- * recovered. Until then none of its sessions is opened. Any thread.
+ * Handles a shard of the session log that failed and is being reloaded. State that was confirmed to
+ * its connections may be lost, so they are closed. Once they have released their sessions,
+ * exactly-once publishes are recovered. No session of the shard can be opened until then.
+ * Thread-safe.
  */
 final class FailedShards {
     private static final Logger LOG = LoggerFactory.getLogger(FailedShards.class);
     private static final long LOOK_NANOS = 5_000_000L;
 
-    /** A claim that may stand on what a shard held. */
+    /** A claim that may depend on the state that a shard held before it failed. */
     interface Dependent extends SessionOwnership.Claim {
         boolean dependsOn(StateLog.Shard<StoredSession> shard);
 
-        /** It is to let go soon. */
+        /** Asks the holder to release the session soon. */
         void end(Refusal reason);
     }
 
@@ -55,19 +56,22 @@ final class FailedShards {
         this.background = background;
     }
 
-    /** Whether a shard's sessions may be opened. */
+    /** Returns true if the sessions in the key's shard may be opened. */
     boolean usable(String key) {
         return recovering.get(log.shard(key).index) == 0 && log.readable(key);
     }
 
-    /** A shard is about to be read again. */
+    /** Called before a failed shard is reloaded. */
     void failed(StateLog.Shard<StoredSession> shard) {
         recovering.incrementAndGet(shard.index);
         endDependents(shard);
     }
 
     private boolean endDependents(StateLog.Shard<StoredSession> shard) {
-        Refusal reason = new Refusal(Reason.STORAGE_FAILED, "the log of the session failed");
+        Refusal reason =
+                new Refusal(
+                        Reason.STORAGE_FAILED,
+                        "the log that stores the session has failed; connect again");
         boolean any = false;
         for (SessionOwnership.Claim holder : slots.holders()) {
             if (holder instanceof Dependent dependent && dependent.dependsOn(shard)) {
@@ -78,7 +82,10 @@ final class FailedShards {
         return any;
     }
 
-    /** A shard was read again. What its connections still had under way must be settled first. */
+    /**
+     * Called after a shard was reloaded. Starts recovery once the shard's connections have finished
+     * their pending operations.
+     */
     void readAgain(StateLog.Shard<StoredSession> shard) {
         if (endDependents(shard)) {
             services.scheduler().schedule(() -> readAgain(shard), LOOK_NANOS);
@@ -92,8 +99,8 @@ final class FailedShards {
     private void recovered(StateLog.Shard<StoredSession> shard, @Nullable Throwable failed) {
         if (failed != null) {
             LOG.error(
-                    "Exactly-once publishes of shard {} are not recovered: repeats may be stored"
-                            + " again",
+                    "Cannot recover the QoS 2 publishes of session shard {}; retransmitted"
+                            + " publishes may be stored twice",
                     shard.index,
                     failed);
         }

@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Where the filters begin that were added while their session had older records to read. A session
- * has one position in a partition for all its filters, so it would otherwise get messages from
- * before a subscription. Guarded by its owner.
+ * The start offsets of filters that were added while their session still had older records to read.
+ * A session has one position per partition for all its filters, so without these offsets it would
+ * receive messages from before a subscription. Synchronized by its owner.
  */
 final class FilterStarts {
     private static final int MAX_REPLACED = 64;
@@ -32,12 +32,15 @@ final class FilterStarts {
     private final Map<String, Start> byFilter = new HashMap<>();
 
     /**
-     * Filters that were removed after newer ones were added. Their backlog still reaches a newer
-     * filter that matches it.
+     * Filters that were removed after newer ones were added. Their backlog is still delivered to a
+     * newer filter that matches it.
      */
     private final Set<String> replaced = HashSet.newHashSet(0);
 
-    /** The high watermarks at one request, shared by its filters. Compared by identity. */
+    /**
+     * The high watermarks at the time of one subscribe request, shared by its filters. Compared by
+     * identity.
+     */
     private static final class Start {
         final Map<PartitionKey, Long> offsets;
 
@@ -105,14 +108,16 @@ final class FilterStarts {
         return start == null || record.visibleAt() >= start.offsets.getOrDefault(partition, 0L);
     }
 
-    /** Returns true if a session that continues at these positions needs none of the starts. */
+    /**
+     * Returns true if a session that resumes at these positions needs none of the start offsets.
+     */
     boolean areReachedBy(SavedPositions positions, PositionTable table) {
         return byFilter.values().stream()
                 .distinct()
                 .allMatch(start -> start.isReachedBy(positions, table));
     }
 
-    /** Writes nothing if there are no starts. Nothing may follow in the buffer. */
+    /** Writes the start offsets, or nothing if there are none. They must be last in the buffer. */
     void write(ByteBuf out) {
         Map<Start, List<String>> byStart = new LinkedHashMap<>();
         byFilter.forEach(
@@ -137,7 +142,7 @@ final class FilterStarts {
         filters.forEach(filter -> SessionFields.writeText(out, filter));
     }
 
-    /** Adds the starts in the rest of a buffer. */
+    /** Reads and adds the start offsets in the rest of a buffer. */
     void read(ByteBuf in) {
         while (in.isReadable()) {
             List<String> filters = new ArrayList<>();

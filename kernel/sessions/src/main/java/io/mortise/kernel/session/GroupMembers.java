@@ -13,21 +13,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * How many kept sessions are in each group, connected or not; follows the log of sessions. Any
- * thread.
+ * Counts the persistent sessions, connected or not, in each shared subscription group. Updated from
+ * the session log. Thread-safe.
  */
 final class GroupMembers {
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
     private volatile Consumer<String> onEmpty = group -> {};
 
     /**
-     * @param hook told, under a lock, of a group that no kept session is in any more
+     * Sets the callback for groups that become empty.
+     *
+     * @param hook called, under a lock, with a group that no longer has a persistent session
      */
     void onEmpty(Consumer<String> hook) {
         onEmpty = hook;
     }
 
-    /** The group of a filter, among those of all tenants. */
+    /** Returns the key of a filter's group, which is unique across tenants. */
     static String group(String tenant, AddressFilter filter) {
         return tenant + "/" + filter.text();
     }
@@ -40,14 +42,14 @@ final class GroupMembers {
         return counts.containsKey(group);
     }
 
-    /** A session has a subscription that it did not have. */
+    /** Called when a session adds a subscription. */
     void joined(String session, Subscription subscription) {
         if (subscription.filter().shared()) {
             counts.merge(groupOf(session, subscription.filter()), 1, Integer::sum);
         }
     }
 
-    /** A session has a subscription no more. */
+    /** Called when a session removes a subscription. */
     void left(String session, Subscription subscription) {
         if (subscription.filter().shared()) {
             String group = groupOf(session, subscription.filter());
@@ -58,7 +60,7 @@ final class GroupMembers {
         }
     }
 
-    /** One state of a session takes the place of another. */
+    /** Called when a session's state is replaced as a whole. */
     void replaced(String session, @Nullable StoredSession before, @Nullable StoredSession after) {
         if (after != null) {
             after.subscriptions.values().forEach(each -> joined(session, each));

@@ -18,20 +18,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The messages of QoS 1 and 2 that one session has not finished, by identifier. Identifiers are
- * given in order 1, 2, 3 ..., passing over those in use. Grows with use. Not thread-safe.
+ * The unfinished outbound QoS 1 and 2 messages of one session, by packet identifier. Identifiers
+ * are assigned in ascending order from 1, skipping those in use. The table grows on demand. Not
+ * thread-safe.
  */
 final class InFlight {
-    /** Reserved, but not yet delivered (QoS 2). */
+    /** The identifier is reserved, but the message has not been sent yet (QoS 2). */
     static final byte RESERVED = 1;
 
-    /** Delivered. */
+    /** The message has been sent. */
     static final byte SENT = 2;
 
-    /** The receiver has it (QoS 2). */
+    /** The client has confirmed receipt (QoS 2). */
     static final byte RECEIVED = 3;
 
-    /** Beside a state: an earlier connection had it, and this one has not come to it yet. */
+    /**
+     * A flag combined with a state: the message was in flight on an earlier connection and has not
+     * been resent on this one yet.
+     */
     private static final byte EARLIER = 0x10;
 
     private static final int MAX_IDENTIFIER = 65_535;
@@ -42,24 +46,27 @@ final class InFlight {
     private byte[] qualities = {};
     private long[] offsets = {};
 
-    /** Where they became visible: see {@link RecordView#visibleAt}. */
+    /** The offsets at which the messages became visible; see {@link RecordView#visibleAt}. */
     private long[] visibleAt = {};
 
     private @Nullable PartitionKey[] partitions = {};
 
-    /** Whose messages they are that belong to a group; its tag is in place of the offset. */
+    /**
+     * The group consumer of each message of a shared subscription. Such a message stores its
+     * delivery tag in place of the offset.
+     */
     private @Nullable QueueConsumer @Nullable [] groups;
 
-    /** Which retained messages are among them, by identifier. */
+    /** The retained messages in flight, by packet identifier. */
     private @Nullable Map<Integer, RetainedPlace> retained;
 
-    /** Which of QoS 1 the session's log knows of, as it does of all of QoS 2. */
+    /** The QoS 1 identifiers that are recorded in the session log, as all QoS 2 identifiers are. */
     private @Nullable Set<Integer> noted;
 
     private int last;
     private int size;
 
-    /** How many are an earlier connection's. */
+    /** The number of entries that have the {@link #EARLIER} flag. */
     private int earlier;
 
     InFlight(int window) {
@@ -70,12 +77,12 @@ final class InFlight {
         return size;
     }
 
-    /** Whether as many are with the receiver as it takes (MQTT 5.0, 4.9). */
+    /** Returns true if the client's Receive Maximum is reached (MQTT 5.0, 4.9). */
     boolean full() {
         return size - earlier >= window;
     }
 
-    /** Adds a record of a log under the next free identifier. */
+    /** Adds a log record under the next free identifier and returns that identifier. */
     int add(byte state, int qos, PartitionKey partition, RecordView record) {
         int id = add(state, qos, partition, record.offset());
         visibleAt[find(id)] = record.visibleAt();
@@ -106,7 +113,7 @@ final class InFlight {
         retained.put(id, place);
     }
 
-    /** The session's log is told of one that a saved position does not cover. */
+    /** Marks a message as recorded in the session log, because no saved position covers it. */
     void noted(int id) {
         if (noted == null) {
             noted = new HashSet<>();
@@ -114,12 +121,12 @@ final class InFlight {
         noted.add(id);
     }
 
-    /** Whether the session's log is to know when it is acknowledged. */
+    /** Returns true if the message's acknowledgement must be recorded in the session log. */
     boolean known(int slot) {
         return qualities[slot] == 2 || noted != null && noted.contains(identifiers[slot]);
     }
 
-    /** Which retained messages are among them, by identifier. */
+    /** Returns the retained messages in flight, by packet identifier. */
     Map<Integer, RetainedPlace> retained() {
         return retained == null ? Map.of() : retained;
     }
@@ -129,9 +136,9 @@ final class InFlight {
     }
 
     /**
-     * Adds a message of a group.
+     * Adds a message of a shared subscription and returns its identifier.
      *
-     * @param tag that the group knows it by
+     * @param tag the delivery tag that the group's queue assigned
      */
     int addShared(QueueConsumer group, long tag) {
         int id = add(SENT, 1, null, tag);
@@ -142,7 +149,7 @@ final class InFlight {
         return id;
     }
 
-    /** Whose message it is, if it belongs to a group. */
+    /** Returns the group consumer of a message, or null if it is not from a shared subscription. */
     @Nullable QueueConsumer group(int slot) {
         return groups == null ? null : groups[slot];
     }
@@ -158,12 +165,12 @@ final class InFlight {
         return found;
     }
 
-    /** The group's tag of a message. */
+    /** Returns the delivery tag of a message of a shared subscription. */
     long tag(int slot) {
         return offsets[slot];
     }
 
-    /** Forgets what belongs to groups. */
+    /** Removes all messages of shared subscriptions. */
     void removeShared() {
         for (int i = 0; groups != null && i < groups.length; i++) {
             if (groups[i] != null) {
@@ -172,7 +179,10 @@ final class InFlight {
         }
     }
 
-    /** Puts what an earlier connection had: it takes no room until its state is set again. */
+    /**
+     * Adds a message that was in flight on an earlier connection. It does not count against the
+     * window until its state is set again.
+     */
     void put(int id, Outbound sent) {
         byte state = (byte) (sent.state() | EARLIER);
         enter(id, state, sent.qos(), sent.partition(), sent.offset());
@@ -206,7 +216,7 @@ final class InFlight {
         long[] oldVisibleAt = visibleAt;
         @Nullable PartitionKey[] oldPartitions = partitions;
         @Nullable QueueConsumer[] oldGroups = groups;
-        int length = Math.max(8, 2 * oldIds.length); // identifiers that fit stay apart
+        int length = Math.max(8, 2 * oldIds.length); // Doubling causes no new slot collisions.
         identifiers = new int[length];
         states = new byte[length];
         qualities = new byte[length];
@@ -230,7 +240,7 @@ final class InFlight {
         }
     }
 
-    /** Where an identifier's entry is, or -1. */
+    /** Returns the slot of an identifier, or -1 if it is not in use. */
     int find(int id) {
         int slot = identifiers.length == 0 ? -1 : id & identifiers.length - 1;
         return slot >= 0 && id != 0 && identifiers[slot] == id ? slot : -1;
@@ -275,18 +285,18 @@ final class InFlight {
         return last;
     }
 
-    /** The next identifier starts again after this one. */
+    /** Makes identifier assignment continue after the given identifier. */
     void resumeAfter(int identifier) {
         last = identifier;
     }
 
-    /** Sees entries. */
+    /** Receives the entries of the table. */
     interface Visitor {
         void entry(
                 int id, byte state, int qos, @Nullable PartitionKey partition, LogPosition place);
     }
 
-    /** Shows every entry, in no order. */
+    /** Visits every entry, in no particular order. */
     void each(Visitor visitor) {
         for (int i = 0; i < identifiers.length; i++) {
             if (identifiers[i] != 0) {

@@ -13,18 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Identifiers of exactly-once publishes that the client has not released yet (QoS 2). A repeat of
- * one that is still on its way waits with it. Used on one loop.
+ * The packet identifiers of exactly-once (QoS 2) publishes that the client has not released yet. A
+ * retransmission of a pending publish completes together with the original. Confined to one event
+ * loop.
  */
 final class InboundIdentifiers {
-    /** One identifier; its publish is on its way while there is a list of those who wait. */
+    /** The state of one identifier. Its publish is pending while {@code waiting} is not null. */
     static final class Entry {
         private @Nullable List<PublishCallback> waiting;
     }
 
     private @Nullable IntObjectHashMap<Entry> entries;
 
-    /** Adds an identifier whose publish is done. */
+    /** Adds an identifier whose publish has completed. */
     void add(int id) {
         entries().put(id, new Entry());
     }
@@ -39,10 +40,10 @@ final class InboundIdentifiers {
     }
 
     /**
-     * Begins a publish.
+     * Registers a publish.
      *
-     * @return false if the identifier is known: the callback then waits for the first publish, or
-     *     {@link #settled} says that it need not wait
+     * @return false if the identifier is already known; the callback then waits for the original
+     *     publish, unless that is {@link #settled}, in which case the caller must complete it
      */
     boolean begin(int id, PublishCallback callback) {
         Entry entry = entries().get(id);
@@ -59,13 +60,16 @@ final class InboundIdentifiers {
         return false;
     }
 
-    /** Whether the identifier is known and its publish done. */
+    /** Returns true if the identifier is known and its publish has completed. */
     boolean settled(int id) {
         Entry entry = entries().get(id);
         return entry != null && entry.waiting == null;
     }
 
-    /** The publish is done; a refused one is forgotten, so that it may be tried again. */
+    /**
+     * Completes a publish. The identifier of a refused publish is removed so that it can be
+     * retried.
+     */
     void end(int id, @Nullable Refusal refusal) {
         Entry entry = entries().get(id);
         if (entry == null || entry.waiting == null) {
@@ -81,12 +85,12 @@ final class InboundIdentifiers {
         }
     }
 
-    /** What is known of an identifier, or null. */
+    /** Returns the entry of an identifier, or null if there is none. */
     @Nullable Entry known(int id) {
         return entries == null ? null : entries.get(id);
     }
 
-    /** Forgets an identifier, unless it stands for something else by now. */
+    /** Removes an identifier, unless it has been reused for another publish. */
     void forget(int id, Entry entry) {
         if (entry.equals(known(id))) {
             entries().remove(id);

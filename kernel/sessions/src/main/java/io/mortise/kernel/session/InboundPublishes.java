@@ -24,9 +24,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A session's exactly-once publishes (QoS 2). The record itself names session and identifier, and
- * the session notes it as soon as it has its place, so that whatever a crash leaves of the two, a
- * repeat is known. Used on the session's loop.
+ * Handles a session's exactly-once (QoS 2) publishes. The record names the session and the packet
+ * identifier, and the session journals the publish as soon as it has an offset. A retransmission is
+ * therefore recognised whichever of the two survives a crash. Confined to the session's event loop.
  */
 final class InboundPublishes {
     private final InboundIdentifiers identifiers = new InboundIdentifiers();
@@ -41,7 +41,9 @@ final class InboundPublishes {
     private int underWay;
 
     /**
-     * @param onEnd told after each publish that is no longer under way
+     * Creates the handler for one connection.
+     *
+     * @param onEnd called whenever a pending publish completes
      */
     InboundPublishes(
             SessionHost host,
@@ -84,19 +86,27 @@ final class InboundPublishes {
         }
     }
 
-    /** How many of a kept session are neither kept as promised nor refused. */
+    /**
+     * Returns the number of publishes of a persistent session that are neither stored nor refused
+     * yet.
+     */
     int underWay() {
         return underWay;
     }
 
-    /** A crash may have left the record, but not the copy; one that is there stays. */
+    /**
+     * Stores the retained copy of a retransmitted publish, because a crash may have preserved the
+     * record but not the copy. An existing copy is kept.
+     */
     private void retainAgain(Place place, Message message, PublishCallback callback) {
         DeliveryServices services = context.delivery.services();
         Topic topic = services.topics().find(place.partition().topic());
         Partition partition = topic == null ? null : topic.partition(place.partition().index());
         if (topic == null) {
             message.payload().release();
-            context.turn.loop().execute(() -> callback.completed(null)); // there is no message
+            context.turn
+                    .loop()
+                    .execute(() -> callback.completed(null)); // The topic has been deleted.
         } else if (partition == null) {
             context.delivery.later(() -> retainAgain(place, message, callback));
         } else {
@@ -124,7 +134,7 @@ final class InboundPublishes {
         }
     }
 
-    /** The epoch that an offset was given under. */
+    /** Returns the leader epoch in which an offset was assigned. */
     static int epochOf(Partition partition, long offset) {
         int epoch = partition.leaderEpoch();
         EpochEnd before = partition.endOffsetOf(epoch - 1);
@@ -143,7 +153,7 @@ final class InboundPublishes {
         context.publisher.publish(publisher, message, id.encode(), noted::completed, noted);
     }
 
-    /** One publish of a kept session on its way. */
+    /** One pending publish of a persistent session. */
     private final class Noted implements SequencedListener {
         private final int identifier;
         private final long number;
@@ -173,7 +183,10 @@ final class InboundPublishes {
                     refusal -> noted(refusal));
         }
 
-        /** A note that was lost is for recovery to find: the mark must not pass it. */
+        /**
+         * Lets the mark advance only if the journal entry is durable. Otherwise recovery must still
+         * be able to find the record.
+         */
         private void noted(@Nullable Refusal refusal) {
             if (refusal == null) {
                 done();
@@ -199,7 +212,10 @@ final class InboundPublishes {
         }
     }
 
-    /** Known until the release is durable: a repeat of one that was refused must find it. */
+    /**
+     * Releases an identifier. It stays known until the release is durable, so that the retry of a
+     * refused release still finds it.
+     */
     void release(int identifier, ReleaseCallback callback) {
         InboundIdentifiers.Entry entry = identifiers.known(identifier);
         if (entry == null) {

@@ -10,8 +10,8 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one session notes what must outlive its connection; nowhere, for a session that does not.
- * Used on its loop.
+ * Appends one session's events to the session log, so that its state outlives the connection.
+ * Discards the events of a session that is not persistent. Confined to the session's event loop.
  */
 final class Journal {
     private final StateWriter<StoredSession> writer;
@@ -24,24 +24,27 @@ final class Journal {
         this.kept = kept;
     }
 
-    /** Whether anything is noted. */
+    /** Returns true if the session is persistent, so that its events are stored. */
     boolean kept() {
         return kept;
     }
 
-    /** Whose it is. */
+    /** Returns the session's key in the session log. */
     String key() {
         return key;
     }
 
-    /** Notes an event that nobody waits for. */
+    /** Appends an event without waiting for the result. */
     void note(ByteBuf event) {
         if (kept) {
             writer.append(key, event, null);
         }
     }
 
-    /** Notes an event; {@code then} runs on the loop once it is durable, or soon if not kept. */
+    /**
+     * Appends an event. {@code then} runs on the event loop once the event is durable or refused,
+     * or in a later task if the session is not persistent.
+     */
     void note(ByteBuf event, Confirmation then) {
         if (kept) {
             writer.append(key, event, then::completed);
@@ -50,7 +53,9 @@ final class Journal {
         }
     }
 
-    /** Runs {@code then} on the loop when every event noted so far was applied, or refused. */
+    /**
+     * Runs {@code then} on the event loop when all events appended so far are applied or refused.
+     */
     void settle(Runnable then) {
         if (kept) {
             writer.settle(key, then);
@@ -59,7 +64,7 @@ final class Journal {
         }
     }
 
-    /** Told once. */
+    /** A callback that is called once, with null on success. */
     @FunctionalInterface
     interface Confirmation {
         void completed(@Nullable Refusal refusal);

@@ -21,21 +21,21 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Sends the messages whose identifiers are in the session's log, in order and before all others:
- * those that an earlier connection had in flight, whatever became of the subscriptions
- * ([MQTT-4.4.0-1], [MQTT-3.10.4-3]), and new QoS 2 messages once their identifiers are durable.
- * Used on the session's loop.
+ * Sends the messages whose packet identifiers are in the session log, in order and before all
+ * others. These are the messages that were in flight on an earlier connection, even if their
+ * subscriptions were removed ([MQTT-4.4.0-1], [MQTT-3.10.4-3]), and new QoS 2 messages once their
+ * identifiers are durable. Confined to the session's event loop.
  */
 final class NotedDeliveries {
     private static final int[] NO_IDENTIFIERS = {};
 
-    /** Larger QoS 2 messages are read again when their identifiers are durable. */
+    /** Larger QoS 2 payloads are not copied, but read again once their identifiers are durable. */
     private static final int MAX_COPIED_PAYLOAD_BYTES = 4096;
 
     private static final int MAX_PENDING_BYTES = 64 * 1024;
     private static final int UNCOPIED_BYTES = 1024;
 
-    /** {@code fresh} is null for a message of an earlier connection. */
+    /** A message to send. {@code fresh} is null for a message of an earlier connection. */
     private record Entry(int id, Outbound sent, @Nullable Fresh fresh) {}
 
     /** A QoS 2 message that has never been sent. */
@@ -69,7 +69,7 @@ final class NotedDeliveries {
         this.inFlight = inFlight;
     }
 
-    /** Puts what was in flight back there. */
+    /** Restores the messages that were in flight on the previous connection. */
     void takeUp(ResumedState resumed) {
         resumed.outbound()
                 .forEach(
@@ -90,7 +90,10 @@ final class NotedDeliveries {
         return entries.isEmpty() || entries.element().fresh() != null;
     }
 
-    /** Reserves and notes an identifier for a QoS 2 message. Returns false if it must wait. */
+    /**
+     * Reserves and journals an identifier for a QoS 2 message. Returns false if the message must
+     * wait.
+     */
     boolean add(PartitionKey partition, RecordView record, Target target) {
         if (inFlight.full() || pendingBytes >= MAX_PENDING_BYTES) {
             return false;
@@ -121,7 +124,7 @@ final class NotedDeliveries {
         pendingBytes -= fresh == null ? 0 : fresh.sizeBytes();
     }
 
-    /** Sends as many as the session takes. */
+    /** Sends as many messages as the session accepts. */
     void run() {
         while (!entries.isEmpty() && !waiting && !session.blocked()) {
             Entry entry = entries.element();
@@ -143,7 +146,10 @@ final class NotedDeliveries {
         }
     }
 
-    /** The receiver has it, or it is gone for good: what is left is to finish the identifier. */
+    /**
+     * Finishes a message that the client already has or that no longer exists: sends PUBREL at QoS
+     * 2, and otherwise frees the identifier.
+     */
     private void release(Entry entry) {
         removeFirst();
         int slot = inFlight.find(entry.id());
@@ -165,7 +171,7 @@ final class NotedDeliveries {
         boolean same =
                 now != null && now.isAt(retained.partition(), retained.epoch(), retained.offset());
         if (!same || now.cleared()) {
-            find(entry, retained.partition(), retained.offset()); // its topic may still have it
+            find(entry, retained.partition(), retained.offset()); // Its topic may still have it.
             return;
         }
         byte[] cached = now.bytes;
@@ -209,7 +215,7 @@ final class NotedDeliveries {
         view.clear();
     }
 
-    /** Finds it in a log, unless that is deleted. */
+    /** Looks up the message in its partition, or releases the entry if the topic was deleted. */
     private void find(Entry entry, @Nullable PartitionKey in, long offset) {
         Topic topic =
                 in == null ? null : session.context().delivery.services().topics().find(in.topic());
@@ -220,7 +226,7 @@ final class NotedDeliveries {
         Partition partition = topic.partition(in.index());
         waiting = true;
         if (partition == null) {
-            session.context().delivery.later(this::goOn); // it is not led yet
+            session.context().delivery.later(this::goOn); // The partition has no leader yet.
             return;
         }
         inside = true;
@@ -246,7 +252,10 @@ final class NotedDeliveries {
         }
     }
 
-    /** A log that failed gives offsets again. */
+    /**
+     * Returns false if the record is not the expected retained message. A log reuses offsets after
+     * a failure.
+     */
     private static boolean isStill(Entry entry, RecordView record) {
         RetainedPlace retained = entry.sent().retained();
         return retained == null || retained.address().equals(record.address().toString());

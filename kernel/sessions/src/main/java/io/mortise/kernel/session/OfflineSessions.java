@@ -32,18 +32,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Stored sessions without a connection: when their time comes, their wills are published and they
- * are forgotten. A session's job holds it meanwhile: whoever connects next comes after the will.
+ * Publishes the wills of stored sessions without a connection, and deletes these sessions when they
+ * expire. A job owns the session meanwhile, so the client's next connection is ordered after the
+ * will.
  */
 final class OfflineSessions {
     private static final Logger LOG = LoggerFactory.getLogger(OfflineSessions.class);
 
-    /** Deadlines as near as this are in memory. */
+    /** Deadlines within this time are held in memory. */
     private static final long SOON_MILLIS = 15_000;
 
     private static final long AGAIN_MILLIS = 1_000;
 
-    /** A will that finds no place for this long is given up. */
+    /** A will that cannot be published for this long is discarded. */
     private static final long PATIENCE_MILLIS = 60_000;
 
     private final StateLog<StoredSession> log;
@@ -71,7 +72,7 @@ final class OfflineSessions {
         this.counters = counters;
     }
 
-    /** What a stored session waits for. */
+    /** The will and the deadlines of a stored session. */
     private record Due(
             Principal principal, String host, byte @Nullable [] will, long willAt, long expiryAt) {
         long next() {
@@ -83,12 +84,15 @@ final class OfflineSessions {
         }
     }
 
-    /** After a start: connections that an earlier run had are gone. */
+    /** Called after a start to mark the connections of the previous run as ended. */
     void takeOver() {
         log.shards().forEach(this::takeOver);
     }
 
-    /** Connections that a shard's sessions had when they were noted last are gone. */
+    /**
+     * Marks the sessions of a shard that are stored as connected, but have no owner, as
+     * disconnected, and schedules the deadlines of all its sessions.
+     */
     void takeOver(StateLog.Shard<StoredSession> shard) {
         List<String> orphans = new ArrayList<>();
         List<String> all = new ArrayList<>();
@@ -115,14 +119,17 @@ final class OfflineSessions {
         return contexts.acquire(TenantId.DEFAULT, background);
     }
 
-    /** Whether a session that nobody holds does not know yet that its connection has ended. */
+    /**
+     * Returns true if a persistent session is still stored as connected. The caller ensures that no
+     * connection owns it.
+     */
     private static boolean lostConnection(@Nullable StoredSession stored) {
         return stored != null
                 && stored.disconnectedAtMillis == StoredSession.CONNECTED
                 && !stored.endsWithConnection();
     }
 
-    /** Takes a session over from its connection, which has ended, to do what is due. */
+    /** Takes over a session from its closed connection to process its will and expiry. */
     void ended(String key, SessionOwnership.Claim connection) {
         Job job = new Job(key);
         if (slots.pass(key, connection, job)) {
@@ -130,7 +137,7 @@ final class OfflineSessions {
         }
     }
 
-    /** A session lost its connection: it is looked at when something is due. */
+    /** Schedules the next deadline of a session whose connection has ended. */
     void disconnected(String key) {
         if (log.sleeps()) {
             background.execute(() -> remember(key, due(key)));
@@ -139,14 +146,14 @@ final class OfflineSessions {
         }
     }
 
-    /** A later deadline is found by {@link #lookAhead}. */
+    /** Schedules a deadline if it is near. {@link #lookAhead} finds the later ones. */
     private void remember(String key, @Nullable Due due) {
         if (due != null && due.next() < services.clock().wallMillis() + SOON_MILLIS) {
             deadlines.add(due.next(), key);
         }
     }
 
-    /** Looks for disconnected sessions whose time comes soon. May block. */
+    /** Schedules the near deadlines of disconnected sessions. May block. */
     void lookAhead() {
         long soon = services.clock().wallMillis() + SOON_MILLIS;
         log.due(soon, (key, atMillis) -> deadlines.add(atMillis, key));
@@ -168,7 +175,7 @@ final class OfflineSessions {
                 stored.expiryAtMillis());
     }
 
-    /** Something may be due for a session. */
+    /** Processes a session's due will or expiry, unless the session has an owner. */
     void look(String key) {
         Job job = new Job(key);
         if (slots.claimIdle(key, job)) {
@@ -176,7 +183,7 @@ final class OfflineSessions {
         }
     }
 
-    /** One look at a session that nobody holds meanwhile. */
+    /** Owns a disconnected session while it processes the will and the expiry. */
     private final class Job implements SessionOwnership.Claim {
         private final String key;
 
@@ -191,7 +198,7 @@ final class OfflineSessions {
 
         @Override
         public void wanted() {
-            // it is over soon
+            // The job releases the session soon anyway.
         }
 
         void run() {
@@ -202,7 +209,10 @@ final class OfflineSessions {
                 }
                 step();
             } catch (UncheckedIOException | IllegalStateException failed) {
-                LOG.error("Session '{}' cannot be looked at", key, failed);
+                LOG.error(
+                        "Cannot process the will and expiry of session '{}'; retrying",
+                        key,
+                        failed);
                 again();
             }
         }
@@ -227,7 +237,7 @@ final class OfflineSessions {
             long now = services.clock().wallMillis();
             if (refusal != null && passes(refusal)) {
                 if (due.willAt() < 0) {
-                    append(SessionEvents.disconnected(now, false)); // patience begins
+                    append(SessionEvents.disconnected(now, false)); // Starts the retry period.
                 }
                 if (due.willAt() < 0 || now - due.willAt() < PATIENCE_MILLIS) {
                     again();
@@ -250,7 +260,7 @@ final class OfflineSessions {
             append(null);
         }
 
-        /** Looks again soon; who connects meanwhile finds the session as it is. */
+        /** Schedules a retry. A client that connects meanwhile finds the session unchanged. */
         private void again() {
             deadlines.add(services.clock().wallMillis() + AGAIN_MILLIS, key);
             release();
@@ -268,14 +278,16 @@ final class OfflineSessions {
         }
     }
 
-    /** Ends a session before its time, as soon as whoever holds it has let go. */
+    /** Deletes a session before it expires, as soon as its current owner has released it. */
     CompletionStage<Void> delete(String key) {
         Deletion deletion = new Deletion(key);
         slots.claim(key, deletion);
         return deletion.done;
     }
 
-    /** As at its expiry: a will that waits is published first (MQTT 5.0, 3.1.3.2.2). */
+    /**
+     * Deletes a session as expiry does: a pending will is published first (MQTT 5.0, 3.1.3.2.2).
+     */
     private final class Deletion implements SessionOwnership.Claim {
         private final String key;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -291,7 +303,7 @@ final class OfflineSessions {
 
         @Override
         public void wanted() {
-            // it is over soon
+            // The deletion releases the session soon anyway.
         }
 
         private void run() {
@@ -336,7 +348,10 @@ final class OfflineSessions {
         }
     }
 
-    /** A topic that is not there yet, or a partition that is about to get its leader. */
+    /**
+     * Returns true if a refusal is transient, as for a topic that does not exist yet or a partition
+     * that is about to get a leader.
+     */
     private static boolean passes(Refusal refusal) {
         return refusal.remedy() == Remedy.RETRY_LATER || refusal.remedy() == Remedy.GO_ELSEWHERE;
     }
@@ -348,9 +363,9 @@ final class OfflineSessions {
     }
 
     /**
-     * Publishes a will, for a connection that holds its session by now.
+     * Publishes a will on behalf of a caller that already owns the session.
      *
-     * @param then run on the background when the will is durable, or refused
+     * @param then runs on the background executor when the will is durable or refused
      */
     void publishWill(String key, WillPublisher from, byte[] will, Runnable then) {
         background.execute(
@@ -364,7 +379,7 @@ final class OfflineSessions {
                                 }));
     }
 
-    /** Publishes a will, on the background. */
+    /** Publishes a will. Must be called on the background executor. */
     private void publish(WillPublisher from, byte[] will, PublishCallback callback) {
         TenantId tenant = from.principal().tenant();
         LoopContext context = contexts.acquire(tenant, background);
@@ -380,7 +395,7 @@ final class OfflineSessions {
                 null);
     }
 
-    /** Publishes for a client that is gone. */
+    /** Publishes a will on behalf of a disconnected client. */
     record WillPublisher(Principal principal, String host, String id, PublishSequence sequence)
             implements Publishing {
         WillPublisher(Principal principal, String host, String id) {
@@ -394,12 +409,12 @@ final class OfflineSessions {
 
         @Override
         public void stalled() {
-            // one message; it waits its turn
+            // A single message needs no backpressure.
         }
 
         @Override
         public void resumed() {
-            // nobody was held up
+            // Nothing was paused.
         }
     }
 }

@@ -40,13 +40,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One connected session. Live messages come from the feeds; where the receiver cannot take one, or
- * its window is full, the session falls back to a {@link CatchUpReader} for that partition. Later
- * messages of other partitions then get readers too, until all have caught up. Used on its loop.
+ * A connected session. Live messages come from the feeds. If the receiver cannot accept one, or its
+ * window is full, the session falls back to a {@link CatchUpReader} for that partition. Later
+ * messages of other partitions then get readers too, until all readers have caught up. Confined to
+ * the session's event loop.
  */
 final class OnlineSession
         implements Session, ClientSubscriber, CatchUpReader.Taker, ClientPublisher.Client {
-    /** Told that the session has let go of its loop's feeds. */
+    /** Notified when the session has detached from the feeds of its event loop. */
     @FunctionalInterface
     interface EndListener {
         void ended(OnlineSession session, End end);
@@ -77,7 +78,7 @@ final class OnlineSession
     private final SharedSubscriptions shared;
     private final SessionGauges.Connected counted;
 
-    /** Changes of subscriptions that wait for the client's earlier publishes. */
+    /** Subscription changes that wait for the client's earlier publishes. */
     private final ArrayDeque<Runnable> pendingChanges = new ArrayDeque<>(0);
 
     private boolean started;
@@ -130,7 +131,7 @@ final class OnlineSession
         this.counted = host.gauges().connected();
     }
 
-    // Who it is.
+    // Identity and accessors.
 
     @Override
     public boolean present() {
@@ -213,7 +214,7 @@ final class OnlineSession
         return resumed.filterStarts();
     }
 
-    /** Its subscriptions, shared ones too, by their filters. */
+    /** Returns all subscriptions, including shared ones, sorted by filter. */
     List<Subscription> subscribedTo() {
         List<Subscription> all = new ArrayList<>(subscriptions.all());
         all.addAll(shared.all());
@@ -229,7 +230,7 @@ final class OnlineSession
         return closed;
     }
 
-    /** Whether messages of its groups may be delivered now. */
+    /** Returns true if messages of shared subscriptions may be delivered now. */
     boolean takes() {
         return started && !closed && !blocked() && noted.redelivered();
     }
@@ -339,17 +340,17 @@ final class OnlineSession
         }
     }
 
-    /** Tells the gauges how many there are now. */
+    /** Updates the gauges with the current number of subscriptions. */
     void countSubscriptions() {
         counted.subscriptions(subscriptions.size(), shared.size());
     }
 
-    /** It is not counted as connected any more. */
+    /** Removes the session from the gauges of connected sessions. */
     void uncount() {
         counted.close();
     }
 
-    // Delivery, live.
+    // Live delivery.
 
     @Override
     public void offer(Feed feed, RecordView record, Target target, boolean early) {
@@ -372,7 +373,10 @@ final class OnlineSession
         }
     }
 
-    /** A QoS 0 message that comes with what is visible was not delivered ahead. */
+    /**
+     * Returns the offset from which the catch-up reader delivers QoS 0 messages. A QoS 0 message
+     * that is offered only when it becomes visible has not been delivered early.
+     */
     private long fallBack(long qos0Next, RecordView record, boolean early) {
         return keepsPosition() && !early ? record.visibleAt() : qos0Next;
     }
@@ -398,7 +402,10 @@ final class OnlineSession
         }
     }
 
-    /** Where it is behind, its own reader comes to them. */
+    /**
+     * Counts the offsets that a feed lost, unless the session is behind in that partition and its
+     * own reader will reach them.
+     */
     @Override
     public void lost(Feed feed, long offsets) {
         if (!places.behind(feed) && subscriptions.mayHold(feed.topic())) {
@@ -406,7 +413,7 @@ final class OnlineSession
         }
     }
 
-    // Delivery, behind.
+    // Catch-up delivery.
 
     @Override
     public void overtaken(long offsets) {
@@ -468,7 +475,10 @@ final class OnlineSession
                 : Outcome.WAIT;
     }
 
-    /** Leaves out the subscriptions that are newer than the record; null if all are. */
+    /**
+     * Returns the target without the subscriptions that are newer than the record, or null if all
+     * are newer.
+     */
     private @Nullable Target begun(Target target, Feed feed, RecordView record) {
         FilterStarts starts = filterStarts();
         return starts.isEmpty()
@@ -476,7 +486,10 @@ final class OnlineSession
                 : target.restrictedTo(it -> starts.includes(it, feed.key(), record));
     }
 
-    /** The journal cannot be written: the connection must not promise anything more. */
+    /**
+     * Closes the session because its journal cannot be written, so nothing more may be
+     * acknowledged.
+     */
     void fail(Refusal refusal) {
         end(refusal, End.ABNORMAL);
     }
@@ -498,7 +511,7 @@ final class OnlineSession
         goOnIfBehind();
     }
 
-    /** Where an identifier's entry is that the receiver can know of, or -1. */
+    /** Returns the slot of an identifier that was sent to the receiver, or -1 if there is none. */
     private int delivered(int deliveryId) {
         int slot = inFlight.find(deliveryId);
         return slot >= 0 && inFlight.state(slot) == InFlight.RESERVED ? -1 : slot;
@@ -534,7 +547,7 @@ final class OnlineSession
         return host.retained();
     }
 
-    // The end.
+    // Closing.
 
     @Override
     public void updateExpiry(long expirySeconds) {
@@ -552,7 +565,9 @@ final class OnlineSession
     }
 
     /**
-     * @param reason told to the receiver, if it does not know itself
+     * Closes the session.
+     *
+     * @param reason reported to the receiver; null if the receiver itself closes the session
      */
     void end(@Nullable Refusal reason, End end) {
         if (closed) {
@@ -584,8 +599,8 @@ final class OnlineSession
     }
 
     /**
-     * The next connection must find what this one published in its place, or refused: otherwise it
-     * would overtake it, and take a repeat for something new.
+     * Releases the closed session once all its publishes have an offset or were refused. Otherwise
+     * the next connection could overtake them, or treat a retransmission as a new message.
      */
     private void letGo() {
         if (closed && !lettingGo && inbound.underWay() == 0) {

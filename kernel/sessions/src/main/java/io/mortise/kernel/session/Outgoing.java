@@ -12,11 +12,11 @@ import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
 
 /**
- * Hands messages to one connected session's receiver, at their QoS and within its window. Used on
- * its loop.
+ * Delivers messages to the receiver of one connected session, at their QoS and within its window.
+ * Confined to the session's event loop.
  */
 final class Outgoing {
-    /** QoS 0 messages further behind than this are dropped. */
+    /** QoS 0 messages that are more than this many offsets behind are dropped. */
     private static final long MAX_QOS0_BEHIND = 10_000;
 
     private final Receiver receiver;
@@ -43,12 +43,12 @@ final class Outgoing {
         this.cutOffAtMillis = resumed.cutOffAtMillis();
     }
 
-    /** Whether the receiver refused a message and has not asked for more since. */
+    /** Returns true if the receiver rejected a message and has not requested more since. */
     boolean blocked() {
         return blocked;
     }
 
-    /** The receiver asks for more; whether it was blocked. */
+    /** Called when the receiver requests more messages. Returns true if it was blocked. */
     boolean unblock() {
         boolean was = blocked;
         blocked = false;
@@ -60,8 +60,10 @@ final class Outgoing {
     }
 
     /**
-     * @param again whether it may have been delivered before
-     * @return false if it must wait
+     * Delivers a record at the QoS granted to the target.
+     *
+     * @param again whether the message may have been delivered before
+     * @return false if the message must wait
      */
     boolean deliver(RecordView record, Target target, Feed feed, boolean again) {
         int qos = quality(record, target);
@@ -87,7 +89,7 @@ final class Outgoing {
         return taken;
     }
 
-    /** Hands it over as it is; false if the receiver does not take it now. */
+    /** Passes a delivery to the receiver. Returns false if the receiver cannot accept it now. */
     boolean hand(Delivery delivery) {
         boolean taken = receiver.deliver(delivery);
         if (taken) {

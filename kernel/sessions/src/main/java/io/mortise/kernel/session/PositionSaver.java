@@ -17,13 +17,13 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Saves where a persistent session continues: periodically while messages are acknowledged, which
- * costs at most duplicates after a crash, and exactly when its connection ends. Used on the
- * session's loop.
+ * Saves the positions at which a persistent session resumes. They are saved periodically while
+ * messages are acknowledged, so a crash causes at most duplicates, and exactly when the connection
+ * ends. Confined to the session's event loop.
  *
  * <p>A session that reads many partitions saves the id of a {@link PositionTable} and the positions
- * that differ from it. A position is also left out if it is ahead of a recent table but no message
- * between the two matched: reading those records again delivers nothing.
+ * that differ from it. A position is also omitted if it is ahead of a recent table but no message
+ * between the two matched, because reading those records again delivers nothing.
  */
 final class PositionSaver {
     /** Sessions that read more partitions use a table. */
@@ -78,8 +78,8 @@ final class PositionSaver {
     }
 
     /**
-     * What a session stores during a search of many partitions is large, so it is replaced
-     * afterwards.
+     * Requests another save once the session is idle, because the positions saved during a search
+     * of many partitions take much space.
      */
     void saveAgainAfterSearch() {
         savesWhenIdle |=
@@ -103,7 +103,9 @@ final class PositionSaver {
     }
 
     /**
-     * @param lasting whether the positions may well stay as they are saved now
+     * Saves the current positions.
+     *
+     * @param lasting false if the session is likely to save its positions again soon
      */
     void save(boolean lasting) {
         saveAgainAfterSearch();
@@ -111,7 +113,7 @@ final class PositionSaver {
         InFlight inFlight = session.inFlight();
         inFlight.each(
                 (id, state, qos, partition, place) -> {
-                    // What the session's log knows of is sent again from there.
+                    // Messages recorded in the session log are resent from their entries.
                     boolean unnoted = !inFlight.known(inFlight.find(id));
                     if (partition != null && (unnoted || state == InFlight.RESERVED)) {
                         limits.merge(partition, place, LogPosition::min);
@@ -134,12 +136,12 @@ final class PositionSaver {
         }
     }
 
-    /** The connection has ended before it took anything up. */
+    /** Records the end of a connection that closed before delivery started. */
     void notStarted() {
         journal.note(SessionEvents.disconnected(clock.wallMillis(), false));
     }
 
-    /** The connection has ended: what is in flight is noted too. */
+    /** Saves the positions and the messages in flight when the connection has ended. */
     void saveAtEnd(InFlight inFlight) {
         if (!journal.kept()) {
             return;
@@ -158,9 +160,9 @@ final class PositionSaver {
     }
 
     /**
-     * Returns true if the session's next connection is to repeat an unfinished search of many
-     * partitions. Saving its progress costs a position in each, which is too much for a short
-     * search, or when the heap is full.
+     * Returns true if the session's next connection should repeat an unfinished search of many
+     * partitions. Saving the progress takes one position per partition, which is too expensive for
+     * a short search or when the heap is full.
      */
     private boolean repeatsSearch() {
         return matched != null
@@ -214,7 +216,10 @@ final class PositionSaver {
         private final boolean recent;
 
         /**
-         * @param limits the latest position that may be saved, for some partitions
+         * Creates an empty capture.
+         *
+         * @param limits the latest position that may be saved, for the partitions that have such a
+         *     limit
          */
         Capture(PositionTable table, Map<PartitionKey, LogPosition> limits) {
             this.table = table;
@@ -237,7 +242,9 @@ final class PositionSaver {
             }
         }
 
-        /** The session has not read this partition since it connected. */
+        /**
+         * Keeps the saved position in a partition that the session has not read since it connected.
+         */
         private void keep(PartitionKey partition, long shared) {
             LogPosition saved = places.saved().explicit().get(partition);
             if (saved != null || shared != PositionTable.UNKNOWN) {
@@ -255,7 +262,7 @@ final class PositionSaver {
             }
             boolean ahead = position.offset() > shared;
             tableIsBehind |= ahead;
-            // The stored session keeps records that were finished early with an explicit position.
+            // The stored session needs an explicit position for records completed early.
             boolean mayBeShared =
                     limit == null
                             && !position.inTransaction()
@@ -267,7 +274,9 @@ final class PositionSaver {
         }
 
         /**
-         * A position that is not explicit is in an older table, and so not after {@code shared}.
+         * Returns true if the table's offset may be saved instead of the current position. A
+         * position that is not explicit comes from an older table, so it is not after {@code
+         * shared}.
          */
         private boolean mayRewind(Feed feed, long shared) {
             if (!recent

@@ -56,7 +56,7 @@ final class PositionTable {
         return new PositionTable(id, Map.of());
     }
 
-    /** Takes the current high watermarks of the topics that are not internal. */
+    /** Creates a table from the current high watermarks of all topics that are not internal. */
     static PositionTable of(long id, Collection<Topic> all) {
         Map<TopicId, Offsets> topics = new HashMap<>();
         for (Topic topic : all) {
@@ -72,7 +72,9 @@ final class PositionTable {
         return new PositionTable(id, topics);
     }
 
-    /** Returns the time of its creation in milliseconds since 1970, made unique and ascending. */
+    /**
+     * Returns the id: the creation time in epoch milliseconds, adjusted to be unique and ascending.
+     */
     long id() {
         return id;
     }

@@ -29,9 +29,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Creates, stores and deletes {@link PositionTable}s. They are in an internal topic that is created
- * with the first table; the heap holds each tenant's newest table and a few that were read last. A
- * table is offered to sessions only when it is durable. Any thread.
+ * Creates, stores and deletes {@link PositionTable}s. They are stored in an internal topic that is
+ * created with the first table. The heap holds each tenant's newest table and a few recently read
+ * ones. Sessions may use a table only once it is durable. Thread-safe.
  */
 final class PositionTables {
     private static final Logger LOG = LoggerFactory.getLogger(PositionTables.class);
@@ -40,7 +40,10 @@ final class PositionTables {
     /** A table of this age is replaced when a session finds that logs have grown since. */
     static final long RENEW_MILLIS = 60_000;
 
-    /** A session may have this many positions ahead of its table without asking for a new one. */
+    /**
+     * The number of positions that a session may have ahead of its table before they count towards
+     * a renewal.
+     */
     private static final int FREE_POSITIONS = 16;
 
     private static final int MAX_CACHED = 32;
@@ -75,7 +78,7 @@ final class PositionTables {
         this.log = new StateLog<>(TOPIC, new Codec(), services, counters);
     }
 
-    /** Finds the tables of earlier runs. */
+    /** Loads the locations of the tables stored by earlier runs. */
     CompletionStage<Void> start() {
         return services.topics().find(TenantId.DEFAULT, TOPIC) == null
                 ? CompletableFuture.completedFuture(null)
@@ -109,11 +112,11 @@ final class PositionTables {
     }
 
     /**
-     * Reports that a session has saved its positions, and renews the table if that pays: when it is
-     * old, or when sessions have stored about as much as a new table takes.
+     * Reports that a session has saved positions ahead of its table. Renews the table if it is old,
+     * or if sessions have stored about as much data as a new table needs.
      *
-     * @param stored how many of its explicit positions a current table would have spared it
-     * @param lasting false if the session is about to save them again anyway
+     * @param stored the number of explicit positions that a current table would have avoided
+     * @param lasting false if the session is about to save its positions again
      */
     synchronized void outdated(TenantId tenant, PositionTable table, int stored, boolean lasting) {
         Newest current = of(tenant);
@@ -153,7 +156,10 @@ final class PositionTables {
         }
     }
 
-    /** Without a new table, sessions keep storing explicit positions and ask again. */
+    /**
+     * Finishes a renewal. If it failed ({@code table} is null), sessions keep storing explicit
+     * positions and request it again.
+     */
     private synchronized void created(TenantId tenant, @Nullable PositionTable table) {
         of(tenant).renewing = false;
         if (table != null) {
@@ -179,7 +185,8 @@ final class PositionTables {
     }
 
     /**
-     * Reads a table. The future fails with a {@link RefusedException} if that is not possible now.
+     * Loads a table. The future fails with a {@link RefusedException} if the table cannot be read
+     * now.
      */
     CompletableFuture<PositionTable> load(TenantId tenant, long id) {
         PositionTable cached = cached(id);
@@ -195,7 +202,8 @@ final class PositionTables {
                     ? CompletableFuture.failedFuture(
                             new RefusedException(
                                     Reason.NOT_READY,
-                                    "the positions of sessions are being read again"))
+                                    "the position tables of sessions are being reloaded; try"
+                                            + " again"))
                     : CompletableFuture.completedFuture(lost(id));
         }
         CompletableFuture<PositionTable> loaded = new CompletableFuture<>();
@@ -228,8 +236,9 @@ final class PositionTables {
     }
 
     /**
-     * Deletes the tables that no session used in this sweep or in the one before. The second sweep
-     * gives the event with which a session left a table time to become durable. May block.
+     * Deletes the tables that were unused in both this sweep and the previous one. Waiting for a
+     * second sweep gives the event that moved a session to another table time to become durable.
+     * May block.
      */
     void sweep(StateLog<StoredSession> sessions) {
         Set<Long> used = new HashSet<>();
@@ -248,7 +257,10 @@ final class PositionTables {
             if (unused.contains(key)) {
                 var _ =
                         log.change(
-                                key, _ -> null, Runnable::run, _ -> {}); // else at the next sweep
+                                key,
+                                _ -> null,
+                                Runnable::run,
+                                _ -> {}); // Retried by the next sweep.
             }
         }
         unused = Set.copyOf(keys);

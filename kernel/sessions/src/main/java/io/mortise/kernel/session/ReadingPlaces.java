@@ -18,12 +18,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Where one connected session reads: a {@link CatchUpReader} for each partition in which it is
- * behind, the feed's own place in all others. Used on its loop.
+ * Tracks the read positions of one connected session: a {@link CatchUpReader} for each partition in
+ * which it is behind, and the feed's position in all others. Confined to the session's event loop.
  */
 final class ReadingPlaces {
 
-    /** A session that has searched thousands of partitions does not keep room for their readers. */
+    /**
+     * The reader collections are trimmed when they have shrunk by this factor, for example after a
+     * search of thousands of partitions.
+     */
     private static final int SHRINK_FACTOR = 16;
 
     private final OnlineSession session;
@@ -39,7 +42,8 @@ final class ReadingPlaces {
     private @Nullable BacklogMerge merge;
 
     /**
-     * What the session's log says. Positions in partitions without a feed are all explicit here.
+     * The positions stored in the session log. Positions in partitions without a feed are always
+     * explicit here.
      */
     private SavedPositions saved;
 
@@ -56,7 +60,7 @@ final class ReadingPlaces {
         this.saved = resumed.positions();
     }
 
-    /** Whether it keeps up with every feed. */
+    /** Returns true if the session keeps up with every feed. */
     boolean allLive() {
         return readers.isEmpty();
     }
@@ -65,7 +69,7 @@ final class ReadingPlaces {
         return readers.size();
     }
 
-    /** Whether it is behind in that partition. */
+    /** Returns true if the session is behind in the feed's partition. */
     boolean behind(Feed feed) {
         return readersByFeed.containsKey(feed);
     }
@@ -92,9 +96,9 @@ final class ReadingPlaces {
         saved = positions;
     }
 
-    // Taking up.
+    // Resuming.
 
-    /** Goes on in every partition where the session was. */
+    /** Resumes reading every partition at the session's saved position. */
     void takeUp(PositionTable newest) {
         PositionTable table = resumed.takeTable();
         Set<PartitionKey> partitions;
@@ -140,9 +144,9 @@ final class ReadingPlaces {
     }
 
     /**
-     * A partition is read from now on.
+     * Starts reading a partition whose feed has opened.
      *
-     * @return whether the session is behind in it
+     * @return true if the session is behind in that partition
      */
     boolean takeUp(Feed feed) {
         LogPosition known = saved.explicit().get(feed.key());
@@ -164,7 +168,10 @@ final class ReadingPlaces {
                 || !resumed.finished(feed.key()).isEmpty();
     }
 
-    /** A topic that it knows nothing of was made after it subscribed. */
+    /**
+     * Returns the position to resume at. A partition without a known position was created after the
+     * subscription, so it is read from the start.
+     */
     private static LogPosition place(Feed feed, @Nullable LogPosition known) {
         if (known == null) {
             return LogPosition.at(feed.partition().logStartOffset());
@@ -174,7 +181,7 @@ final class ReadingPlaces {
                 : known;
     }
 
-    /** Takes up a resumed session's place in a partition. */
+    /** Adds a catch-up reader at a resumed session's position in a partition. */
     private void readFrom(Feed feed, LogPosition from) {
         CatchUpReader reader =
                 new CatchUpReader(session, feed, from, feed.partition().logEndOffset());
@@ -183,10 +190,10 @@ final class ReadingPlaces {
     }
 
     /**
-     * What was published before the subscription is not for it. What is noted may be less: offsets
-     * that are not durable yet can be given again.
+     * Starts a new subscription at the end of a partition, skipping earlier records.
      *
-     * @return what to note
+     * @return the offset to save, which is at most the high watermark because offsets that are not
+     *     durable yet can be reused
      */
     long beginHere(Feed feed) {
         long start = Feeds.subscriptionStart(feed.partition());
@@ -224,9 +231,9 @@ final class ReadingPlaces {
                 (partition, offset) -> saved.explicit().put(partition, LogPosition.at(offset)));
     }
 
-    // Reading behind.
+    // Catching up.
 
-    /** The feed goes on without the session: see {@link CatchUpReader}. */
+    /** Detaches the session from a live feed and continues with a {@link CatchUpReader}. */
     void fallBehind(Feed feed, LogPosition next, long qos0Next) {
         add(CatchUpReader.leaving(session, feed, next, qos0Next));
     }
@@ -234,7 +241,7 @@ final class ReadingPlaces {
     /**
      * Reads the partitions in append order until the receiver is full.
      *
-     * @return whether another round is worth making at once
+     * @return true if the caller should run another step immediately
      */
     boolean step() {
         boolean more = !readers.isEmpty() && merge().run(readers);
@@ -262,9 +269,9 @@ final class ReadingPlaces {
         return over;
     }
 
-    // Letting go.
+    // Closing readers.
 
-    /** Ends what no subscription wants any more. */
+    /** Closes the readers that have caught up or that no subscription needs any more. */
     void forgetUnwanted() {
         readers.removeIf(
                 reader -> {
@@ -275,7 +282,7 @@ final class ReadingPlaces {
                     return unwanted || over(reader);
                 });
         if (!readers.isEmpty()) {
-            session.goOn(); // They may have been waiting for a reader that has ended.
+            session.goOn(); // The others may have waited for a closed reader.
         }
     }
 
@@ -284,7 +291,7 @@ final class ReadingPlaces {
         reader.end();
     }
 
-    /** Ends all; the places are no longer known then. */
+    /** Closes all readers. The positions are unknown afterwards. */
     void end() {
         readers.forEach(CatchUpReader::end);
         readers.clear();

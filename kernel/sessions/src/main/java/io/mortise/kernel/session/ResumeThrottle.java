@@ -19,21 +19,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Makes sessions that may match in many partitions take turns when they return. Such a session
- * needs a reader for each partition that has changed until it has searched that partition, so a
- * fleet that returns at once would exhaust the heap. Any thread.
+ * Limits how many sessions with filters over many partitions resume concurrently. Such a session
+ * needs a reader for each changed partition until it has searched that partition, so many clients
+ * reconnecting together would exhaust the heap. Thread-safe.
  */
 final class ResumeThrottle {
-    /** The partitions of all sessions that have a permit. One session may exceed it. */
+    /**
+     * The maximum total number of partitions of all permit holders. A single session may exceed it.
+     */
     static final int MAX_PARTITIONS = 16_384;
 
-    /** A session gives its permit back when it is behind in no more partitions than this. */
+    /** A session returns its permit when it is behind in at most this many partitions. */
     static final int FREE_PARTITIONS = 8;
 
     /** After this time a slow client's readers count as ordinary state in the memory budget. */
     private static final long PERMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Less than the time after which a listener closes a client that is not connected yet. */
+    /**
+     * The maximum wait for a permit. Shorter than the listener's timeout for a client to connect.
+     */
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private static final Refusal BUSY =
@@ -82,7 +86,10 @@ final class ResumeThrottle {
                 : session.positions().explicit().size();
     }
 
-    /** Expires permits, grants those that fit, and ends long waits. Also called periodically. */
+    /**
+     * Expires old permits, grants those that fit, and refuses requests that waited too long. Also
+     * called periodically.
+     */
     void advance() {
         List<Permit> granted = new ArrayList<>();
         List<Permit> refused = new ArrayList<>();
@@ -114,7 +121,9 @@ final class ResumeThrottle {
         final int partitions;
         final Consumer<@Nullable Refusal> callback;
 
-        /** When it was requested, and later when it was granted. */
+        /**
+         * The time at which the permit was requested or, once it is granted, the time of the grant.
+         */
         long sinceNanos = services.clock().nanoTime();
 
         Permit(int partitions, Consumer<@Nullable Refusal> callback) {
@@ -133,7 +142,7 @@ final class ResumeThrottle {
                     return;
                 }
             }
-            // Not on this stack: a callback may close its own permit at once.
+            // Advance asynchronously, because a callback may close its own permit immediately.
             services.scheduler().execute(ResumeThrottle.this::advance);
         }
     }

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a connection finds when it takes its session up: a copy, the loop's own. */
+/**
+ * A snapshot of the stored session, taken when a connection resumes it. Owned by the connection's
+ * event loop.
+ */
 final class ResumedState {
     private final boolean present;
     private final long incarnation;
@@ -53,12 +56,12 @@ final class ResumedState {
         inOrderOfSending(stored).forEach(id -> copy(id, stored.outbound.get(id)));
     }
 
-    /** Nothing is kept from before. */
+    /** Creates the state of a new session. */
     static ResumedState fresh(long incarnation, long expirySeconds) {
         return new ResumedState(false, incarnation, new StoredSession(), expirySeconds);
     }
 
-    /** The caller holds the shard's lock. */
+    /** Creates a snapshot of a stored session. The caller must hold the shard's lock. */
     static ResumedState of(StoredSession stored, long expirySeconds) {
         return new ResumedState(true, stored.incarnation, stored, expirySeconds);
     }
@@ -80,7 +83,10 @@ final class ResumedState {
         }
     }
 
-    /** Identifiers are given upwards and begin again: the oldest is the first behind the last. */
+    /**
+     * Returns the in-flight identifiers in send order. Identifiers ascend and wrap around, so the
+     * oldest is the first one after the last assigned.
+     */
     private static List<Integer> inOrderOfSending(StoredSession stored) {
         List<Integer> order =
                 new ArrayList<>(stored.outbound.tailMap(stored.lastIdentifier, false).keySet());
@@ -113,7 +119,7 @@ final class ResumedState {
                         .anyMatch(it -> Feeds.wildcard(Feeds.firstLevel(it.filter())));
     }
 
-    /** Returns the connection's own copy, which it keeps up to date. */
+    /** Returns the connection's own copy of the filter starts, which the connection updates. */
     FilterStarts filterStarts() {
         return filterStarts;
     }
@@ -123,14 +129,19 @@ final class ResumedState {
         table = loaded;
     }
 
-    /** Returns the table and lets go of it, so that connected sessions keep no tables in memory. */
+    /**
+     * Returns the table and drops the reference, so that connected sessions keep no tables in
+     * memory.
+     */
     PositionTable takeTable() {
         PositionTable taken = table;
         table = PositionTable.NONE;
         return taken;
     }
 
-    /** Offsets of records that come after the position, and are done with or in flight. */
+    /**
+     * Returns the offsets of the records after the saved position that are completed or in flight.
+     */
     Set<Long> finished(PartitionKey partition) {
         return finished.getOrDefault(partition, Set.of());
     }
@@ -139,12 +150,12 @@ final class ResumedState {
         return finished.keySet();
     }
 
-    /** In flight, in the order of sending. */
+    /** Returns the messages in flight, in send order. */
     Map<Integer, Outbound> outbound() {
         return outbound;
     }
 
-    /** Exactly-once publishes that the client has not released. */
+    /** Returns the exactly-once publishes that the client has not released. */
     Map<Integer, Place> inbound() {
         return inbound;
     }
@@ -153,12 +164,12 @@ final class ResumedState {
         return lastIdentifier;
     }
 
-    /** Highest sequence number of an exactly-once publish. */
+    /** Returns the highest sequence number of an exactly-once publish. */
     long lastSequence() {
         return lastSequence;
     }
 
-    /** What is of before may have been delivered already, without a note. */
+    /** Returns the time up to which messages may have been delivered without a journal entry. */
     long cutOffAtMillis() {
         return cutOffAtMillis;
     }

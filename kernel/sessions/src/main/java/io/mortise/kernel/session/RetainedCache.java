@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps the bytes of the retained messages that were published or read last, and reads the others
- * from their log. Only a few loads run at a time, so memory does not grow with the number of
- * subscribers. Any thread.
+ * Caches the bytes of the most recently published or read retained messages, and reads the others
+ * from their log. Only a few loads run concurrently, so memory does not grow with the number of
+ * subscribers. Thread-safe.
  */
 final class RetainedCache {
     static final long MAX_BYTES = 8 << 20;
@@ -23,12 +23,15 @@ final class RetainedCache {
     private static final int MAX_CONCURRENT_LOADS = 8;
     private static final int ENTRY_OVERHEAD_BYTES = 96;
 
-    /** Receives the result of a load, on the loop that asked. */
+    /** Receives the result of a load on the event loop that requested it. */
     @FunctionalInterface
     interface Callback {
         /**
-         * @param bytes for the first messages, in their order; null for one whose copy is damaged,
-         *     or was replaced and removed. Shorter than the request if the log cannot be read now
+         * Called when the load has finished.
+         *
+         * @param bytes the bytes of the messages, in request order; an element is null if its copy
+         *     is damaged, or was replaced and removed. Shorter than the request if the log cannot
+         *     be read now
          */
         void loaded(List<byte @Nullable []> bytes);
     }
@@ -45,7 +48,10 @@ final class RetainedCache {
         this.log = log;
     }
 
-    /** Keeps the bytes of a message whose copy is durable, until newer ones need the room. */
+    /**
+     * Caches the bytes of a message whose copy is durable, evicting the oldest entries if
+     * necessary.
+     */
     synchronized void add(RetainedMessage message, byte[] bytes) {
         message.bytes = bytes;
         oldestFirst.add(message);
@@ -57,7 +63,7 @@ final class RetainedCache {
         }
     }
 
-    /** Reads messages one after the other. The callback is never called before this returns. */
+    /** Reads messages sequentially. The callback is never called before this method returns. */
     void load(List<RetainedMessage> messages, LoopTurn turn, Callback callback) {
         synchronized (this) {
             waiting.add(new Load(messages, turn, callback));
@@ -119,7 +125,10 @@ final class RetainedCache {
             readNext();
         }
 
-        /** The next load starts when the loop has taken this one's bytes. */
+        /**
+         * Passes the result to the event loop. The next load starts only when the loop has received
+         * it.
+         */
         private void complete() {
             Runnable handOver =
                     () -> {

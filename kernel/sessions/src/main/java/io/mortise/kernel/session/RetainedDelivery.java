@@ -21,28 +21,28 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Streams the retained messages that subscriptions asked for, as fast as the session takes them.
- * They go before all live messages, so the last message that a subscriber gets of an address is the
- * newest. The session holds one page of the search for each subscription, and the bytes of a few
- * messages. What the connection's end leaves unsent is not sent later (MQTT 5.0, 3.3.1.3). Used on
- * the session's loop.
+ * Streams the retained messages that subscriptions requested, as fast as the session accepts them.
+ * They are sent before all live messages, so the last message that a subscriber receives for an
+ * address is the newest. The session holds one page of search results per subscription, and the
+ * bytes of a few messages. Messages that are unsent when the connection ends are not sent later
+ * (MQTT 5.0, 3.3.1.3). Confined to the session's event loop.
  */
 final class RetainedDelivery {
     private static final int[] NO_IDENTIFIERS = {};
     private static final int MAX_ITEMS = 64;
 
-    /** How much is read from the disk ahead of sending; one message is always read. */
+    /** The maximum number of bytes to read ahead from disk. At least one message is always read. */
     private static final int LOAD_BYTES = 32 * 1024;
 
     // Results of examine() other than a QoS.
     private static final int SKIP = -1;
     private static final int NOT_LOADED = -2;
 
-    /** One subscription's wish. */
+    /** One subscription's request for retained messages. */
     static final class Wish {
         private final Subscription subscription;
 
-        /** Who subscribes again to what it has does so after every reconnect. */
+        /** False if the client already had the subscription, as is usual after a reconnect. */
         private final boolean isNew;
 
         private boolean confirmed;
@@ -52,7 +52,9 @@ final class RetainedDelivery {
 
         private Iterator<RetainedMessage> page = Collections.emptyIterator();
 
-        /** Where the search continues after this page; null if it is the last. */
+        /**
+         * The key at which the search continues after this page, or null if this is the last page.
+         */
         private @Nullable String next;
 
         private Wish(Subscription subscription, boolean isNew) {
@@ -92,7 +94,7 @@ final class RetainedDelivery {
     /** The next messages to send. */
     private final ArrayDeque<Item> items = new ArrayDeque<>(0);
 
-    /** The searches that have more to add to the items, in order; null if there never was one. */
+    /** The unfinished searches, in order; null if no search was ever started. */
     private @Nullable LinkedHashMap<AddressFilter, Wish> searches;
 
     private boolean loading;
@@ -104,10 +106,10 @@ final class RetainedDelivery {
     }
 
     /**
-     * Takes what a subscription wants to have, which is live since just now. What comes live waits
-     * from now on.
+     * Starts the search for the retained messages of a subscription that has just become live. Live
+     * messages wait until these are sent.
      *
-     * @return to be {@link #confirmed} or {@link #refused}
+     * @return the request, which the caller must pass to {@link #confirmed} or {@link #refused}
      */
     Wish take(Subscription subscription, boolean isNew) {
         Wish wish = new Wish(subscription, isNew);
@@ -120,14 +122,14 @@ final class RetainedDelivery {
                 wish.sequence = first.sequence();
                 wish.continueWith(first);
                 searches = searches == null ? new LinkedHashMap<>() : searches;
-                searches.putLast(subscription.filter(), wish); // replaces one that is unfinished
+                searches.putLast(subscription.filter(), wish); // replaces an unfinished search
                 fill();
             }
         }
         return wish;
     }
 
-    /** Adds items, and searches for at most one more page. */
+    /** Refills the items to send, searching at most one more page. */
     private void fill() {
         boolean searched = false;
         while (searches != null && !searches.isEmpty() && items.size() < MAX_ITEMS) {
@@ -147,7 +149,7 @@ final class RetainedDelivery {
         }
     }
 
-    /** The client knows that it is subscribed. */
+    /** Allows sending, once the subscription has been confirmed to the client. */
     void confirmed(Wish wish) {
         wish.confirmed = true;
         if (!done()) {
@@ -155,7 +157,7 @@ final class RetainedDelivery {
         }
     }
 
-    /** There is no such subscription. */
+    /** Discards the request of a subscription that was refused. */
     void refused(Wish wish) {
         if (!done()) {
             searches.remove(wish.subscription.filter(), wish);
@@ -164,7 +166,10 @@ final class RetainedDelivery {
         }
     }
 
-    /** Nobody wants what a filter matches any more; what was begun goes on. */
+    /**
+     * Discards the unsent messages of a removed filter, except those that already have an
+     * identifier.
+     */
     void unsubscribed(AddressFilter filter) {
         if (!done()) {
             searches.remove(filter);
@@ -178,21 +183,21 @@ final class RetainedDelivery {
         return searches == null || (searches.isEmpty() && items.isEmpty());
     }
 
-    /** The connection has ended. */
+    /** Discards all unsent messages when the connection has ended. */
     void end() {
         items.forEach(this::forget);
         items.clear();
         searches = null;
     }
 
-    /** Its identifier was never used. */
+    /** Frees the identifier of an item that was never sent. */
     private void forget(Item item) {
         if (item.identifier != 0) {
             inFlight.remove(inFlight.find(item.identifier));
         }
     }
 
-    /** Sends as many as the session takes. */
+    /** Sends as many messages as the session accepts. */
     void run() {
         fill();
         while (!items.isEmpty() && send(items.element())) {
@@ -206,9 +211,7 @@ final class RetainedDelivery {
         view.clear();
     }
 
-    /**
-     * @return false if it must wait
-     */
+    /** Sends or skips an item. Returns false if the item must wait. */
     private boolean send(Item item) {
         if (!item.wish.confirmed) {
             return false;
@@ -231,7 +234,8 @@ final class RetainedDelivery {
     /** Loads a message into the view, and returns the QoS to send it at, SKIP or NOT_LOADED. */
     private int examine(Item item) {
         RetainedMessage message = item.message;
-        if (SysTopics.made(message)) { // changes do not wait behind it, so it may be outdated
+        if (SysTopics.made(
+                message)) { // Live $SYS updates do not wait for it, so it may be outdated.
             message =
                     Objects.requireNonNull(
                             session.retainedMessages().at(session.tenant(), message.address()));
@@ -254,7 +258,7 @@ final class RetainedDelivery {
         return wanted ? qos : SKIP;
     }
 
-    /** Starts to read the first items, unless the session could not send them anyway. */
+    /** Starts loading the first items, unless the session could not send them anyway. */
     private void load() {
         if (loading || (inFlight.full() && items.element().identifier == 0)) {
             return;
@@ -293,7 +297,9 @@ final class RetainedDelivery {
         }
     }
 
-    /** Whether its identifier must be noted before it is delivered. */
+    /**
+     * Returns true if a message's identifier must be durable before it is delivered at this QoS.
+     */
     private boolean noted(int qos) {
         return qos == 2 && journal.kept();
     }
@@ -305,7 +311,10 @@ final class RetainedDelivery {
         }
     }
 
-    /** While the first one's identifier is being noted, so are those behind it. */
+    /**
+     * Reserves and journals the identifiers of the following items while the first item's
+     * identifier is being written.
+     */
     private void reserveAhead() {
         if (items.element().identifier == 0) {
             return;
@@ -320,9 +329,7 @@ final class RetainedDelivery {
         }
     }
 
-    /**
-     * @return false if there is no room
-     */
+    /** Reserves an identifier for an item. Returns false if the in-flight window is full. */
     private boolean reserve(Item item, int qos) {
         if (inFlight.full()) {
             return false;
@@ -352,7 +359,7 @@ final class RetainedDelivery {
         int[] identifiers = subscription == 0 ? NO_IDENTIFIERS : new int[] {subscription};
         boolean taken = session.hand(view.present(qos, true, false, item.identifier, identifiers));
         if (!taken) {
-            item.loaded = null; // a subscriber that does not read must not hold a large message
+            item.loaded = null; // A stalled subscriber must not pin a large message.
         } else if (qos > 0) {
             int slot = inFlight.find(item.identifier);
             inFlight.state(slot, InFlight.SENT);

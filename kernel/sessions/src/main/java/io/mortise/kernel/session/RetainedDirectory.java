@@ -21,14 +21,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** Lists, shows and deletes retained messages for the administration. The methods may block. */
+/** Lists, reads and deletes retained messages for the administration API. The methods may block. */
 public final class RetainedDirectory {
     private final RetainedStore store;
     private final DeliveryServices services;
     private final LoopTurn turn;
 
     /**
-     * @param background runs one task after the other
+     * Creates the directory.
+     *
+     * @param background an executor that runs its tasks serially
      */
     RetainedDirectory(RetainedStore store, DeliveryServices services, Executor background) {
         this.store = store;
@@ -39,16 +41,16 @@ public final class RetainedDirectory {
     /**
      * A retained message.
      *
-     * @param message its payload is on the heap and need not be released
-     * @param timestampMillis when it was published, in milliseconds since 1970
+     * @param message the message; its payload is on the heap and need not be released
+     * @param timestampMillis the publish time in epoch milliseconds
      */
     public record Retained(Message message, long timestampMillis) {}
 
     /**
-     * Returns addresses that retain a message, ordered by their levels.
+     * Returns addresses that have a retained message, ordered by their levels.
      *
-     * @param after the last address of the page before; null for the first page
-     * @param visible decides which addresses are listed
+     * @param after the last address of the previous page; null for the first page
+     * @param visible selects the addresses to list
      */
     public List<String> addresses(
             TenantId tenant,
@@ -71,7 +73,7 @@ public final class RetainedDirectory {
     }
 
     /**
-     * Returns the message that an address retains, also an expired one, or null.
+     * Returns the retained message of an address, even if it has expired, or null if there is none.
      *
      * @throws RefusedException if the message cannot be read now
      */
@@ -99,11 +101,11 @@ public final class RetainedDirectory {
     }
 
     /**
-     * Deletes the messages that a filter matches, and returns their number when that is durable.
-     * Subscribers are not told, and the topics keep their records.
+     * Deletes the retained messages that match a filter, and returns their number once the
+     * deletions are durable. Subscribers are not notified, and the topics keep their records.
      *
-     * @param allowed decides which addresses are deleted
-     * @throws RefusedException if a deletion cannot be stored; earlier ones remain
+     * @param allowed selects the addresses to delete
+     * @throws RefusedException if a deletion cannot be stored; earlier deletions remain in effect
      */
     public long delete(TenantId tenant, AddressFilter filter, Predicate<String> allowed) {
         long deleted = 0;

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Retained messages sorted by tenant and the levels of their addresses, so that a search can stop
- * and continue later without holding anything. Guarded by its owner.
+ * An index of retained messages, sorted by tenant and address levels so that a search can stop and
+ * continue later without holding any resources. Synchronized by its owner.
  */
 final class RetainedIndex {
     private static final int MAX_PAGE_SIZE = 256;
 
-    /** Bounds the time for one page, also if few entries match. */
+    /** The maximum number of entries examined per page, which bounds the time even if few match. */
     private static final int MAX_STEPS = 1024;
 
     /** Appended to a key, sorts after all keys with further levels. No address contains it. */
@@ -31,9 +31,9 @@ final class RetainedIndex {
     private final TreeMap<String, RetainedMessage> entries = new TreeMap<>(RetainedIndex::compare);
 
     /**
-     * Some of the messages that a filter matches.
+     * One page of the messages that match a filter.
      *
-     * @param next where the search continues; null if there are no more
+     * @param next the key at which the search continues; null if there are no more messages
      * @param sequence the highest {@link RetainedMessage#sequence} at the time of the search
      */
     record Page(List<RetainedMessage> messages, @Nullable String next, long sequence) {}
@@ -52,9 +52,9 @@ final class RetainedIndex {
     }
 
     /**
-     * Adds an entry, unless its address has a later one.
+     * Adds an entry, unless its address has a newer one.
      *
-     * @return the same entry that was already there, or else {@code next}
+     * @return the existing entry if it is for the same message, otherwise {@code next}
      */
     RetainedMessage put(RetainedMessage next) {
         RetainedMessage known = entries.putIfAbsent(next.key, next);
@@ -79,13 +79,15 @@ final class RetainedIndex {
         entries.remove(key);
     }
 
-    /** Returns where a search continues that has seen an address. */
+    /** Returns the key at which a search continues after an address. */
     static String after(TenantId tenant, String address) {
         return StateLog.key(tenant, address) + '/';
     }
 
     /**
-     * @param from {@link Page#next} of the page before; null for the first page
+     * Returns one page of the messages that match a filter.
+     *
+     * @param from {@link Page#next} of the previous page; null for the first page
      */
     Page match(TenantId tenant, AddressFilter filter, @Nullable String from, long sequence) {
         String[] levels = StateLog.key(tenant, filter.text()).split("/", -1);

@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /**
- * What one address retains: a message, or for a while the fact that it was cleared, because an
- * older message may still be on its way. The message's bytes are in memory until their copy is
- * durable, and afterwards only while they are cached. Any thread.
+ * The retained message of one address, or a temporary tombstone if the address was cleared, because
+ * an older message may still arrive. The message's bytes stay in memory until their copy is
+ * durable, and afterwards only while they are cached. Thread-safe.
  */
 final class RetainedMessage {
     /** The size of a stored copy without the message. */
@@ -24,7 +24,7 @@ final class RetainedMessage {
 
     private static final int CLEARED = -1;
 
-    // Where the message is in its own topic. A log that failed reuses offsets in a later epoch.
+    // The message's location in its own topic. A failed log reuses offsets in a later epoch.
     private final PartitionKey partition;
     private final int epoch;
     private final long offset;
@@ -35,13 +35,13 @@ final class RetainedMessage {
     /** The tenant and address. Replaced by an equal string that is already in memory. */
     String key;
 
-    /** Orders the messages that were published since the start; 0 for others. */
+    /** Orders the messages published since the broker started; 0 for older messages. */
     long sequence;
 
     /** The offset of the copy in the log of retained messages; -1 while there is none. */
     volatile long storedAt = -1;
 
-    /** As {@link SingleMessage} encodes it; null if it has to be loaded. */
+    /** The message as encoded by {@link SingleMessage}, or null if it must be loaded. */
     volatile byte @Nullable [] bytes;
 
     private RetainedMessage(
@@ -60,7 +60,9 @@ final class RetainedMessage {
     }
 
     /**
-     * @param single as {@link SingleMessage} encodes it; null if the address is cleared
+     * Creates an entry with a copy of the message's bytes.
+     *
+     * @param single the message as encoded by {@link SingleMessage}; null if the address is cleared
      */
     static RetainedMessage of(
             String key,
@@ -103,7 +105,7 @@ final class RetainedMessage {
         return sizeBytes == CLEARED;
     }
 
-    /** Returns the entry that clears this message and no later one. */
+    /** Returns a tombstone that clears this message but no later one. */
     RetainedMessage clearing(long nowMillis) {
         return of(key, partition, epoch, offset, nowMillis, null);
     }
@@ -120,7 +122,7 @@ final class RetainedMessage {
         return isAt(other.partition, other.epoch, other.offset) && cleared() == other.cleared();
     }
 
-    /** Whether it is the message of that place. */
+    /** Returns true if the message has the given partition, leader epoch and offset. */
     boolean isAt(PartitionKey in, int under, long at) {
         return offset == at && epoch == under && partition.equals(in);
     }
@@ -155,7 +157,10 @@ final class RetainedMessage {
                 in.readBoolean() ? in.readableBytes() : CLEARED);
     }
 
-    /** Returns the message's bytes from a stored copy, or null if that is of another message. */
+    /**
+     * Returns the message's bytes from a stored copy, or null if the copy holds a different
+     * message.
+     */
     byte @Nullable [] bytesOf(byte[] copy) {
         return sameAs(read(key, Unpooled.wrappedBuffer(copy), Function.identity()))
                 ? Arrays.copyOfRange(copy, HEADER_BYTES, copy.length)

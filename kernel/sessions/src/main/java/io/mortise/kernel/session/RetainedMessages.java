@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Looks retained messages up. Any thread. */
+/** Looks up retained messages. Thread-safe. */
 interface RetainedMessages {
     /**
-     * Returns a page of the messages that a filter matches. The search finds all that were appended
-     * before its first page was asked for, unless they are replaced before it comes to them.
+     * Returns a page of the messages that match a filter. The search finds all messages appended
+     * before its first page was requested, unless they are replaced before it reaches them.
      *
-     * @param from where the page before ended; null for the first page
+     * @param from the end of the previous page; null for the first page
      */
     RetainedIndex.Page matching(TenantId tenant, AddressFilter filter, @Nullable String from);
 
-    /** What an address retains, which may be that it was cleared; null if nothing is known. */
+    /** Returns the entry of an address, which may be a tombstone, or null if there is none. */
     @Nullable RetainedMessage at(TenantId tenant, String address);
 
     /** Reads the bytes of messages that are not in memory: see {@link RetainedCache#load}. */

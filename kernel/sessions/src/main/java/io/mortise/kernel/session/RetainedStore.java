@@ -31,10 +31,10 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The retained messages: copies in an internal log of their own, and an index of them in memory. Of
- * two messages of one address the one further down its topic's log wins, whichever loop is quicker.
- * The index never lags behind the topics' logs: a search finds all that was appended before. Any
- * thread.
+ * Stores retained messages as copies in a dedicated internal log, with an index in memory. Of two
+ * messages for one address, the later one in the topic's log wins, regardless of which event loop
+ * is faster. The index never lags behind the topic logs: a search finds every message appended
+ * before it. Thread-safe.
  */
 final class RetainedStore implements RetainedSink, RetainedMessages {
     private static final long TOMBSTONE_MILLIS = 60_000;
@@ -43,7 +43,10 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
     private final RetainedCache cache;
     private final RetainedIndex index = new RetainedIndex();
 
-    /** The partitions that messages are from. The messages of a partition share its key. */
+    /**
+     * The partitions that retained messages came from. Messages of one partition share one key
+     * object.
+     */
     private final Map<PartitionKey, Source> sources = new ConcurrentHashMap<>();
 
     private record Source(PartitionKey key, int messages) {}
@@ -54,7 +57,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
     /** Guards the index and the sequence. */
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** Shared by those who append retained messages: see {@link #placing()}. */
+    /** Threads that append retained messages hold the read lock; see {@link #placing()}. */
     private final ReentrantReadWriteLock placing = new ReentrantReadWriteLock();
 
     RetainedStore(DeliveryServices services, StateCounters counters) {
@@ -112,7 +115,9 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         return source == null ? partition : source.key();
     }
 
-    /** The bytes may leave memory once the copy is durable. */
+    /**
+     * Writes the copy of a message. Its bytes may be evicted from memory once the copy is durable.
+     */
     private void store(
             LoopTurn turn,
             RetainedMessage retained,
@@ -132,22 +137,22 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
                         });
     }
 
-    /** Clears a message unless it was replaced. Subscribers are not told. */
+    /** Clears a message unless it was replaced. Subscribers are not notified. */
     void delete(LoopTurn turn, RetainedMessage message, PublishCallback callback) {
         store(turn, message.clearing(log.services().clock().wallMillis()), null, callback);
     }
 
-    /** How many addresses retain a message. */
+    /** Returns the number of addresses that have a retained message. */
     long count() {
         return log.tally(0);
     }
 
-    /** The partitions that retained messages are from. */
+    /** Returns the partitions that retained messages came from. */
     Set<PartitionKey> partitions() {
         return Set.copyOf(sources.keySet());
     }
 
-    /** Puts, of each partition, the offset of its oldest retained message. */
+    /** Adds the offset of each partition's oldest retained message to the map. */
     void oldest(Map<PartitionKey, Long> offsets) {
         for (StateLog.Shard<RetainedMessage> shard : log.shards()) {
             log.each(
@@ -160,7 +165,9 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         }
     }
 
-    /** Forgets an address's message if it is of before the given place in the same partition. */
+    /**
+     * Clears an address's retained message if it precedes the given offset in the same partition.
+     */
     void clear(LoopTurn turn, Partition in, String address, int epoch, long offset) {
         String key = StateLog.key(in.topic().tenant(), address);
         long now = log.services().clock().wallMillis();
@@ -216,12 +223,14 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         cache.load(messages, turn, callback);
     }
 
-    /** What has its place in a topic's log by now is in the index then. */
+    /**
+     * Waits until every retained message that already has an offset in its topic is in the index.
+     */
     private void awaitPlacing() {
         if (placing.getReadLockCount() > 0) {
             placing.writeLock().lock();
             try {
-                return; // nobody is between the two now
+                return; // No thread is between appending and indexing now.
             } finally {
                 placing.writeLock().unlock();
             }
@@ -238,7 +247,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         }
     }
 
-    /** Shows it from now on, unless a later one is there. */
+    /** Adds an entry to the index, unless its address has a newer one. */
     private RetainedMessage index(RetainedMessage retained) {
         lock.writeLock().lock();
         try {
@@ -248,7 +257,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         }
     }
 
-    /** Forgets that an address was cleared. */
+    /** Removes the tombstone of a cleared address from the index. */
     private void forget(String key, RetainedMessage cleared) {
         lock.writeLock().lock();
         try {
@@ -269,7 +278,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
 
             RetainedMessage shown = next == null ? null : index(next);
             if (next == null && current != null && current.cleared()) {
-                forget(key, current); // a message is shown while its shard is read again
+                forget(key, current); // A message stays visible during a shard reload.
             }
             count(current, shown);
             return shown;
@@ -279,7 +288,10 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
             return RetainedMessage.read(key, event, RetainedStore.this::shared);
         }
 
-        /** The log is to end with the message that counts, whichever loop was quicker. */
+        /**
+         * Rejects older and duplicate events, so that the log ends with the newest message
+         * regardless of which event loop was faster.
+         */
         @Override
         public boolean outdated(RetainedMessage current, ByteBuf event) {
             RetainedMessage next = read(current.key, event);
@@ -313,13 +325,13 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
 
         @Override
         public String afterDamage() {
-            return "Of these addresses an older retained message, or none, may be shown until the"
-                    + " next one is published";
+            return "Subscribers of these addresses may receive an older retained message, or none,"
+                    + " until a new one is published";
         }
 
         @Override
         public boolean encode(String key, RetainedMessage state, ByteBuf out) {
-            return false; // every event is whole, so there is nothing to fold
+            return false; // Every event is a full state, so no snapshot is needed.
         }
     }
 }

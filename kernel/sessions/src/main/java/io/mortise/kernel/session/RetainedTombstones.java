@@ -22,10 +22,10 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * On a compacted topic a record without value deletes what its key holds, and so the retained
- * message of its address, too, if that is a record before it in the same partition. Looks through
- * what such partitions got since the last look; after a start, from their oldest retained message
- * on. Used in the background.
+ * Applies the tombstones of compacted topics to retained messages. A record without a value clears
+ * the retained message of its address if that is an earlier record of the same partition. Each scan
+ * covers the records appended since the previous scan or, after a start, since the partition's
+ * oldest retained message. Runs on the background executor.
  */
 final class RetainedTombstones {
     private final RetainedStore store;
@@ -35,7 +35,9 @@ final class RetainedTombstones {
     private final Set<PartitionKey> reading = new HashSet<>();
 
     /**
-     * @param background runs one task after the other
+     * Creates the scanner.
+     *
+     * @param background an executor that runs its tasks serially
      */
     RetainedTombstones(RetainedStore store, DeliveryServices services, Executor background) {
         this.store = store;
@@ -43,7 +45,7 @@ final class RetainedTombstones {
         this.turn = new LoopTurn(background, services.buffers());
     }
 
-    /** Any thread. */
+    /** Schedules a scan. May be called from any thread. */
     void look() {
         turn.execute(this::lookNow);
     }
@@ -71,7 +73,7 @@ final class RetainedTombstones {
             return;
         }
         long end = partition.lastStableOffset();
-        positions.put(key, Math.min(from, end)); // a log that failed may be shorter now
+        positions.put(key, Math.min(from, end)); // A failed log may have been truncated.
         if (from < end) {
             reading.add(key);
             LogScan.ofClients(

@@ -16,15 +16,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where a session continues in each partition: at its explicit position, else at the offset in its
- * {@link PositionTable}, else at the start of the log, since the partition is then newer than the
- * subscription.
+ * The positions at which a session resumes. In each partition this is the explicit position if
+ * there is one, otherwise the offset in the {@link PositionTable}, and otherwise the start of the
+ * log, because the partition is then newer than the subscription.
  */
 record SavedPositions(long tableId, Map<PartitionKey, LogPosition> explicit) {
     /**
      * Returns the position in a partition, or null for the start of its log.
      *
-     * @param table the one with {@link #tableId}
+     * @param table the table identified by {@link #tableId}
      */
     @Nullable LogPosition in(PartitionKey partition, PositionTable table) {
         LogPosition position = explicit.get(partition);

@@ -28,9 +28,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A copy of what decides which messages wait for a session, so that they can be counted without
- * holding a lock or the session's loop. Shared subscriptions are not counted: their messages wait
- * in the group's queue.
+ * A snapshot of the state that determines which messages are pending for a session, so that they
+ * can be counted without holding a lock or blocking the session's event loop. Shared subscriptions
+ * are not counted, because their messages wait in the group's queue.
  */
 final class SessionBacklog {
     private final Principal principal;
@@ -40,12 +40,15 @@ final class SessionBacklog {
     private final SavedPositions positions;
     private final FilterStarts filterStarts = new FilterStarts();
 
-    /** Messages after the positions that were sent already. Null for a connected session. */
+    /**
+     * Identifies the messages after the positions that were already sent. Null for a connected
+     * session.
+     */
     private final @Nullable ResumedState stored;
 
     private final Set<TopicId> inFlight = new HashSet<>();
 
-    /** The caller holds the lock of the session's shard. */
+    /** Takes a snapshot of a stored session. The caller must hold the lock of its shard. */
     SessionBacklog(String clientId, StoredSession session) {
         this.principal = session.principal;
         this.host = session.host;
@@ -59,7 +62,7 @@ final class SessionBacklog {
         }
     }
 
-    /** Called on the session's loop. */
+    /** Takes a snapshot of a connected session. Must be called on its event loop. */
     SessionBacklog(OnlineSession session) {
         this.principal = session.principal();
         this.host = session.host();
@@ -93,7 +96,7 @@ final class SessionBacklog {
     /**
      * Counts the messages of a topic that are still to be sent. May block.
      *
-     * @param table the one with {@link #tableId}
+     * @param table the table identified by {@link #tableId}
      * @param max the count at which the search may stop
      */
     long count(

@@ -11,10 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a session holds at one moment, for people.
+ * A snapshot of a session's contents, for display to operators.
  *
- * @param inFlight by packet identifier
- * @param will null for none
+ * @param inFlight the unacknowledged messages, sorted by packet identifier
+ * @param will the will, or null if there is none
  */
 public record SessionContents(
         List<Subscription> subscriptions, List<Unacknowledged> inFlight, @Nullable Will will) {
@@ -26,12 +26,12 @@ public record SessionContents(
                         .toList();
     }
 
-    /** How far a message in flight has come. */
+    /** The delivery state of a message in flight. */
     public enum State {
-        /** It has its packet identifier, and is not sent yet (QoS 2). */
+        /** The message has a packet identifier but has not been sent yet (QoS 2). */
         RESERVED,
         SENT,
-        /** The client has it, and has not completed the exchange (QoS 2). */
+        /** The client has received the message but has not completed the exchange (QoS 2). */
         RECEIVED;
 
         static State of(byte state) {
@@ -46,9 +46,10 @@ public record SessionContents(
     /**
      * A message in flight.
      *
-     * @param topic null for a retained message, one of a shared subscription, or if it is deleted
-     * @param partition -1 likewise
-     * @param offset -1 likewise
+     * @param topic null for a retained message, a message of a shared subscription, or a deleted
+     *     topic
+     * @param partition -1 if {@code topic} is null
+     * @param offset -1 if {@code topic} is null
      */
     public record Unacknowledged(
             int packetId,

@@ -6,24 +6,24 @@ package io.mortise.kernel.session;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 
-/** What sessions count. */
+/** The counter metrics of sessions. */
 final class SessionCounters {
     /** QoS 0 messages dropped because their subscriber was too far behind. */
     final Counter droppedQos0;
 
-    /** Offsets that retention let go before the session came to them. */
+    /** Offsets that retention deleted before a session read them. */
     final Counter overtaken;
 
-    /** Messages handed to receivers. */
+    /** Messages passed to receivers. */
     final Counter delivered;
 
-    /** Connections that another one took over. */
+    /** Connections whose session was taken over by another connection. */
     final Counter takenOver;
 
-    /** Connections that got a session. */
+    /** Connections that opened a session. */
     final Counter opened;
 
-    /** Persistent sessions whose client stayed away for too long. */
+    /** Persistent sessions that expired. */
     final Counter expired;
 
     SessionCounters(Metrics metrics) {

@@ -29,14 +29,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Shows and deletes sessions for the administration. Any thread but an event loop; may block. */
+/**
+ * Inspects and deletes sessions for the administration API. Thread-safe. The methods may block and
+ * must not be called on an event loop.
+ */
 public final class SessionDirectory {
     /** The maximum number of log bytes that are read to count one session's backlog. */
     private static final long BACKLOG_BUDGET_BYTES = 4 << 20;
 
     /**
-     * The maximum number of log bytes that are read to find the sessions that wait for its
-     * messages.
+     * The maximum number of log bytes that are read to find the sessions with pending messages in a
+     * topic.
      */
     private static final long WAITING_BUDGET_BYTES = 256 << 20;
 
@@ -55,14 +58,14 @@ public final class SessionDirectory {
     }
 
     /**
-     * A session.
+     * A summary of a session.
      *
-     * @param connected whether a client holds it now
-     * @param sinceMillis when its client went, in milliseconds since 1970; -1 while it is connected
-     * @param expirySeconds kept so long without a client; 0xFFFFFFFF for ever
-     * @param inFlight sent, and not acknowledged
-     * @param behind messages that wait to be sent to it, without those of shared subscriptions
-     * @param behindIsExact false if counting stopped early: at least {@code behind} messages wait
+     * @param connected whether a client is connected to it
+     * @param sinceMillis the disconnect time in epoch milliseconds; -1 while connected
+     * @param expirySeconds how long it is kept without a client; 0xFFFFFFFF means forever
+     * @param inFlight the number of messages sent but not acknowledged
+     * @param behind the number of messages waiting to be sent, excluding shared subscriptions
+     * @param behindIsExact false if counting stopped early, so that {@code behind} is a lower bound
      */
     public record SessionState(
             String clientId,
@@ -79,7 +82,7 @@ public final class SessionDirectory {
         }
     }
 
-    /** Shows the client ids of a tenant's sessions that outlive their connections, in no order. */
+    /** Visits the client ids of a tenant's persistent sessions, in no particular order. */
     public void eachClientId(TenantId tenant, Consumer<String> visitor) {
         String prefix = StateLog.key(tenant, "");
         Set<String> willsAlone = new HashSet<>();
@@ -100,7 +103,7 @@ public final class SessionDirectory {
                 });
     }
 
-    /** The session if it outlives its connections, or null. */
+    /** Returns a summary of a persistent session, or null if there is none. */
     public @Nullable SessionState find(TenantId tenant, String clientId) {
         String key = StateLog.key(tenant, clientId);
         OnlineSession online = registry.online(key);
@@ -132,7 +135,7 @@ public final class SessionDirectory {
                                 : null);
     }
 
-    /** Of other sessions only the will is stored. */
+    /** Returns true if the session is persistent. Other sessions store only their will. */
     private static boolean isPersistent(@Nullable StoredSession stored) {
         return stored != null && !stored.endsWithConnection();
     }
@@ -161,8 +164,8 @@ public final class SessionDirectory {
 
     /**
      * Returns the sorted client ids of at most {@code max} persistent sessions that would lose
-     * messages if a topic were deleted. If the topic is too large to find out, sessions that may do
-     * so are included.
+     * messages if a topic were deleted. If the topic is too large to search completely, sessions
+     * that might lose messages are included.
      */
     public List<String> waitingIn(Topic topic, int max) {
         String prefix = StateLog.key(topic.tenant(), "");
@@ -201,7 +204,9 @@ public final class SessionDirectory {
         }
     }
 
-    /** What a session holds, also one that ends with its connection; nothing if there is none. */
+    /**
+     * Returns the contents of a session, persistent or not. They are empty if it does not exist.
+     */
     public SessionContents contents(TenantId tenant, String clientId) {
         String key = StateLog.key(tenant, clientId);
         SessionContents kept = log.with(key, this::contents);
@@ -227,7 +232,7 @@ public final class SessionDirectory {
         return new SessionContents(List.copyOf(stored.subscriptions.values()), inFlight, will);
     }
 
-    /** On the session's loop. */
+    /** Returns the contents of a connected session. Must be called on its event loop. */
     private SessionContents contents(OnlineSession online, @Nullable Will will) {
         List<Unacknowledged> inFlight = new ArrayList<>();
         online.inFlight()
@@ -248,9 +253,11 @@ public final class SessionDirectory {
     }
 
     /**
-     * Ends a session as its expiry would, and its connection first. Returns once that is durable.
+     * Closes a session's connection and deletes the session as if it had expired. Returns once the
+     * deletion is durable.
      *
-     * @throws java.util.concurrent.CompletionException around a {@link RefusedException}
+     * @throws java.util.concurrent.CompletionException with a {@link RefusedException} as its cause
+     *     if the deletion fails
      */
     public void delete(TenantId tenant, String clientId) {
         registry.delete(StateLog.key(tenant, clientId)).toCompletableFuture().join();
@@ -270,8 +277,8 @@ public final class SessionDirectory {
                 stored.disconnectedAtMillis,
                 stored.expirySeconds,
                 List.copyOf(stored.subscriptions.keySet()),
-                // Read off its loop: one int, at worst a moment old, spares a list a hand-off a
-                // row.
+                // A racy read of one int: at worst slightly stale, and it saves a listing one
+                // hand-off to the event loop per row.
                 online == null ? stored.outbound.size() : online.inFlight().size(),
                 behind,
                 exact);

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * The events of a stored session: one byte for the kind, then {@linkplain SessionFields fields}.
- * Kinds are never reused. Those named FIXED_WIDTH were written by releases up to 0.4.0, and are
- * only read.
+ * Encodes and applies the events of a stored session: one byte for the kind, followed by
+ * {@linkplain SessionFields fields}. Kind numbers are never reused. The FIXED_WIDTH kinds were
+ * written by releases up to 0.4.0 and are now only read.
  */
 final class SessionEvents implements StateCodec<StoredSession> {
     private static final byte FIXED_WIDTH_STATE = 1;
@@ -67,13 +67,15 @@ final class SessionEvents implements StateCodec<StoredSession> {
     private final GroupMembers members;
 
     /**
-     * @param members follows what sessions subscribe to
+     * Creates the codec.
+     *
+     * @param members updated whenever a session's subscriptions change
      */
     SessionEvents(GroupMembers members) {
         this.members = members;
     }
 
-    // What the loops append.
+    // Encoding events.
 
     static ByteBuf opened(
             long incarnation,
@@ -120,14 +122,14 @@ final class SessionEvents implements StateCodec<StoredSession> {
         return out;
     }
 
-    /** Replaces all positions. */
+    /** Returns an event that replaces all positions. */
     static ByteBuf saved(SavedPositions positions) {
         ByteBuf out = Unpooled.buffer().writeByte(SAVED);
         positions.write(out);
         return out;
     }
 
-    /** For a position that is {@link StoredSession#UNSETTLED}, and no other. */
+    /** Returns an event that sets a position only if it is {@link StoredSession#UNSETTLED}. */
     static ByteBuf settled(PartitionKey partition, long offset) {
         ByteBuf out = Unpooled.buffer().writeByte(SETTLED);
         writePartition(out, partition);
@@ -141,7 +143,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
         return out;
     }
 
-    /** A retained message on its way out. */
+    /** Returns an event for an outbound retained message. */
     static ByteBuf outbound(int id, byte state, int qos, RetainedPlace retained) {
         ByteBuf out = outbound(id, state, qos, null, LogPosition.at(-1));
         writeRetained(out, Map.of(id, retained));
@@ -157,7 +159,10 @@ final class SessionEvents implements StateCodec<StoredSession> {
     }
 
     /**
-     * @param id 0 where the publish was refused: its sequence number is used up all the same
+     * Returns an event for an inbound exactly-once publish.
+     *
+     * @param id the packet identifier, or 0 if the publish was refused, which still consumes its
+     *     sequence number
      */
     static ByteBuf inbound(int id, long sequence, PartitionKey partition, long offset) {
         ByteBuf out = Unpooled.buffer().writeByte(INBOUND).writeShort(id).writeLong(sequence);
@@ -196,15 +201,15 @@ final class SessionEvents implements StateCodec<StoredSession> {
     }
 
     /**
-     * Its connection is gone, and did not say what was in flight.
+     * Returns an event for a connection that ended without saving its messages in flight.
      *
-     * @param sent whether it may have delivered something
+     * @param sent whether the connection may have delivered messages
      */
     static ByteBuf disconnected(long atMillis, boolean sent) {
         return Unpooled.buffer().writeByte(DISCONNECTED).writeLong(atMillis).writeBoolean(sent);
     }
 
-    // What they add up to.
+    // Applying events.
 
     @Override
     public @Nullable StoredSession apply(
@@ -224,7 +229,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
             return applyOpened(current == null ? new StoredSession() : current, in);
         }
         if (current == null) {
-            return null; // before its whole state, or after its end
+            return null; // The event precedes the full state or follows a deletion.
         }
         applyTo(key, current, kind, in);
         return current;
@@ -238,7 +243,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
         session.will = readBlob(in);
         session.willDelaySeconds = in.readLong();
         session.disconnectedAtMillis = StoredSession.CONNECTED;
-        session.seen = session.lastSequence(); // what is missing is no longer under way
+        session.seen = session.lastSequence(); // Missing publishes are no longer pending.
         session.seenBeyond.clear();
         return session;
     }
@@ -285,7 +290,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     private static void applyDisconnected(StoredSession session, ByteBuf in) {
         session.disconnectedAtMillis = in.readLong();
-        if (in.isReadable() && in.readBoolean()) { // 0.3 did not say
+        if (in.isReadable() && in.readBoolean()) { // Release 0.3 did not write this flag.
             session.cutOffAtMillis = session.disconnectedAtMillis;
         }
     }
@@ -315,7 +320,10 @@ final class SessionEvents implements StateCodec<StoredSession> {
         }
     }
 
-    /** Recovery may note what the session notes as well: the first note counts. */
+    /**
+     * Applies an inbound event. Recovery and the session may both record the same publish; the
+     * first event wins.
+     */
     private static void applyInbound(StoredSession session, ByteBuf in) {
         int id = in.readUnsignedShort();
         long sequence = in.readLong();
@@ -357,7 +365,10 @@ final class SessionEvents implements StateCodec<StoredSession> {
         return session.disconnectedAtMillis != StoredSession.CONNECTED;
     }
 
-    /** As long as recovery, a partition that gets its leader or a group may look for it. */
+    /**
+     * Returns true if the session must stay in memory: it is connected, or recovery, a partition
+     * that gets a leader, or a shared subscription group may look for it.
+     */
     @Override
     public boolean awake(StoredSession session) {
         return session.disconnectedAtMillis == StoredSession.CONNECTED
@@ -380,8 +391,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     @Override
     public String afterDamage() {
-        return "Clients of sessions that may lack a change may get messages of QoS 1 and 2 again,"
-                + " or miss a subscription of theirs: have them connect with Clean Start once";
+        return "Clients of the affected sessions may receive QoS 1 and 2 messages again or lose a"
+                + " subscription; have them connect once with Clean Start";
     }
 
     @Override

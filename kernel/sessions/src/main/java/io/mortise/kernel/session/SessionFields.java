@@ -27,7 +27,8 @@ import java.util.UUID;
  */
 final class SessionFields {
     /**
-     * In place of an offset: those of a commit marker and of a record of its transaction follow.
+     * Written in place of an offset to indicate that two offsets follow: that of a commit marker
+     * and that of a record in its transaction.
      */
     private static final long IN_TRANSACTION = -2;
 
@@ -60,7 +61,7 @@ final class SessionFields {
         positions.forEach((partition, place) -> writePlace(writePartition(out, partition), place));
     }
 
-    /** An offset alone, unless it is in a transaction. */
+    /** Writes a position: a single offset, unless the position is inside a transaction. */
     static void writePlace(ByteBuf out, LogPosition place) {
         if (place.inTransaction()) {
             out.writeLong(IN_TRANSACTION).writeLong(place.offset()).writeLong(place.within());
@@ -91,7 +92,10 @@ final class SessionFields {
         return new Outbound(state, qos, none ? null : partition, readPlace(in));
     }
 
-    /** Behind everything else: 0.3 did not write it. */
+    /**
+     * Writes the locations of retained messages. They come last because release 0.3 did not write
+     * them.
+     */
     static void writeRetained(ByteBuf out, Map<Integer, RetainedPlace> places) {
         out.writeInt(places.size());
         places.forEach(

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many sessions, subscriptions and retained messages there are. Connected sessions count
- * themselves; those without a connection are tallied by their log. Nothing is searched when someone
- * looks. Any thread.
+ * Gauges for the number of sessions, subscriptions and retained messages. Connected sessions update
+ * the counts themselves, and the session log tallies the disconnected ones, so reading a gauge
+ * needs no scan. Thread-safe.
  */
 final class SessionGauges implements AutoCloseable {
-    // Places of the tallies; the index of sessions keeps them in this order.
+    // Indexes of the tallies. The session index stores them in this order.
     private static final int AWAY = 0;
     private static final int AWAY_SUBSCRIPTIONS = 1;
     private static final int AWAY_SHARED = 2;
@@ -71,7 +71,7 @@ final class SessionGauges implements AutoCloseable {
         }
     }
 
-    /** Counts a session as connected until the answer is closed. */
+    /** Counts a session as connected until the returned handle is closed. */
     Connected connected() {
         peak.accumulateAndGet(connected.incrementAndGet(), Math::max);
         return new Connected();
@@ -82,13 +82,13 @@ final class SessionGauges implements AutoCloseable {
         gauges.forEach(Registration::close);
     }
 
-    /** What one connected session counts for. Used on its loop. */
+    /** One connected session's contribution to the gauges. Confined to the session's event loop. */
     final class Connected {
         private int counted;
         private int countedShared;
         private boolean closed;
 
-        /** It has so many now. */
+        /** Sets the session's current subscription counts. */
         void subscriptions(int notShared, int inGroups) {
             if (!closed) {
                 subscriptions.addAndGet(notShared - counted);
@@ -98,7 +98,7 @@ final class SessionGauges implements AutoCloseable {
             }
         }
 
-        /** It counts no more; a second time does nothing. */
+        /** Removes the session from the gauges. Idempotent. */
         void close() {
             if (!closed) {
                 subscriptions(0, 0);

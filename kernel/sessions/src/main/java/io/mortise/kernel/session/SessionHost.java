@@ -6,29 +6,29 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.RetainedSink;
 import io.mortise.spi.broker.Messages;
 
-/** What a session asks of the registry. */
+/** The services that the registry provides to a session. */
 interface SessionHost {
     RetainedMessages retained();
 
-    /** Where retained messages are copied to. */
+    /** Returns the sink that stores the copies of retained messages. */
     RetainedSink copies();
 
     SessionCounters counters();
 
     SessionGauges gauges();
 
-    /** Publishing and reading without a session. */
+    /** Returns the service for publishing and reading without a session. */
     Messages messages();
 
-    /** Where exactly-once publishes are noted, so that recovery finds them. */
+    /** Returns the marks from which recovery scans for exactly-once publishes. */
     ExactlyOnceMarks marks();
 
-    /** The groups that sessions share messages in. */
+    /** Returns the shared subscription groups. */
     SharedGroups groups();
 
-    /** Positions that nobody knows yet. */
+    /** Returns the tracker of positions in partitions that had no leader at subscription time. */
     UnsettledPositions unsettled();
 
-    /** The positions that sessions share. */
+    /** Returns the position tables that sessions share. */
     PositionTables tables();
 }

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 import java.util.random.RandomGenerator;
 
 /**
- * What a request finds and does to the stored session.
+ * The decision on how a connect request treats the stored session.
  *
- * @param forget whether a stored session is deleted first
- * @param kept whether the session notes what must outlive its connection
- * @param orphanWill will of an earlier connection that is due, or null: the end of its session
- *     makes it so, too
- * @param principal whose will that is
- * @param host where they were
+ * @param forget whether the stored session is deleted first
+ * @param kept whether the session is persistent
+ * @param orphanWill the will of an earlier connection that must be published now because its delay
+ *     has passed or its session ends; null if there is none
+ * @param principal the owner of that will
+ * @param host the host from which the owner of that will connected
  */
 record SessionOpening(
         ResumedState state,
@@ -83,7 +83,7 @@ record SessionOpening(
         return bytes;
     }
 
-    /** Whether the time of a session that nobody holds is over. */
+    /** Returns true if a session without an owner has expired. */
     private static boolean expired(StoredSession stored, long nowMillis) {
         return stored.endsWithConnection()
                 || stored.disconnectedAtMillis != StoredSession.CONNECTED

@@ -13,15 +13,19 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Who holds each session: one connection or one job at a time; who comes next waits. Any thread.
+ * Grants exclusive ownership of each session to one connection or job at a time. Other claims wait
+ * in order. Thread-safe.
  */
 final class SessionOwnership {
-    /** Something that wants a session for itself, then calls {@link #release}. */
+    /** A request for exclusive ownership of a session. The owner ends it with {@link #release}. */
     interface Claim {
-        /** The session is its own now. */
+        /** Called when the claim has become the owner. */
         void granted();
 
-        /** Someone waits for the session; a job need not care, a connection is to let go. */
+        /**
+         * Called when another claim is waiting. A connection must release the session; a job may
+         * ignore the call.
+         */
         void wanted();
     }
 
@@ -34,7 +38,7 @@ final class SessionOwnership {
     private final Map<String, Slot> slots = new HashMap<>();
     private int waiters;
 
-    /** Has {@code claim} granted at once or after those before it. */
+    /** Grants {@code claim} immediately, or after all earlier claims have been released. */
     void claim(String key, Claim claim) {
         Claim holder;
         lock.lock();
@@ -58,9 +62,9 @@ final class SessionOwnership {
     }
 
     /**
-     * Claims only what nobody holds.
+     * Claims a session only if it has no owner.
      *
-     * @return whether it did; {@link Claim#granted} is not called
+     * @return true if the claim is now the owner; {@link Claim#granted} is not called
      */
     boolean claimIdle(String key, Claim claim) {
         lock.lock();
@@ -77,9 +81,9 @@ final class SessionOwnership {
     }
 
     /**
-     * Lets {@code next} hold what {@code holder} has, before all who wait.
+     * Transfers ownership from {@code holder} to {@code next}, ahead of all waiting claims.
      *
-     * @return whether it does; {@link Claim#granted} is not called
+     * @return true if {@code next} is now the owner; {@link Claim#granted} is not called
      */
     boolean pass(String key, Claim holder, Claim next) {
         lock.lock();
@@ -95,7 +99,7 @@ final class SessionOwnership {
         }
     }
 
-    /** The holder lets go; the next one is granted. */
+    /** Releases a session and grants it to the next waiting claim. */
     void release(String key, Claim claim) {
         Claim next;
         boolean more;
@@ -123,7 +127,10 @@ final class SessionOwnership {
         }
     }
 
-    /** Holders that someone waits for hear of it again: their loops may have gone meanwhile. */
+    /**
+     * Notifies owners with waiting claims again, because their event loops may have terminated
+     * since the last notification.
+     */
     void remind() {
         List<Claim> wanted = new ArrayList<>();
         lock.lock();
@@ -141,7 +148,7 @@ final class SessionOwnership {
         wanted.forEach(Claim::wanted);
     }
 
-    /** Who holds that session now, or null. */
+    /** Returns the current owner of a session, or null. */
     @Nullable Claim holder(String key) {
         lock.lock();
         try {
@@ -152,7 +159,7 @@ final class SessionOwnership {
         }
     }
 
-    /** Those who hold a session now. */
+    /** Returns the current owners of all sessions. */
     List<Claim> holders() {
         lock.lock();
         try {

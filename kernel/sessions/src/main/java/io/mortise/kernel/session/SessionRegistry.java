@@ -44,8 +44,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 
 /**
- * The sessions of this node. {@link #start} finds what an earlier run kept; until then, and after
- * {@link #close}, opening is refused. Any thread.
+ * The sessions of this node. {@link #start} recovers the state stored by earlier runs. Opening a
+ * session is refused before that and after {@link #close}. Thread-safe.
  */
 public final class SessionRegistry implements Sessions, SessionHost, AutoCloseable {
     private static final long SWEEP_NANOS = 200_000_000L;
@@ -57,7 +57,10 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
     private static final long TABLE_SWEEP_NANOS = 900_000_000_000L;
     private static final Refusal NOT_READY =
-            new Refusal(Reason.NOT_READY, "sessions are not open yet, or no more");
+            new Refusal(
+                    Reason.NOT_READY,
+                    "sessions are unavailable while the broker is starting, stopping or recovering"
+                            + " them");
 
     private final DeliveryServices services;
     private final RandomGenerator random;
@@ -84,8 +87,10 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private volatile List<Registration> timers = List.of();
 
     /**
-     * @param queues where groups share messages, started before
-     * @param random for incarnation numbers
+     * Creates a registry that keeps all sessions in memory.
+     *
+     * @param queues holds the queues of shared subscriptions; must be started first
+     * @param random generates incarnation numbers
      */
     public SessionRegistry(
             DeliveryServices services,
@@ -96,10 +101,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     /**
-     * @param queues where groups share messages, started before
-     * @param random for incarnation numbers
-     * @param space where sessions that nobody uses are kept, closed with the registry; null: in
-     *     memory
+     * Creates a registry.
+     *
+     * @param queues holds the queues of shared subscriptions; must be started first
+     * @param random generates incarnation numbers
+     * @param space stores idle sessions and is closed with the registry; null keeps them in memory
      */
     public SessionRegistry(
             DeliveryServices services,
@@ -139,7 +145,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         this.failedShards = new FailedShards(log, marks, slots, offline, services, background);
     }
 
-    /** Replays what was kept; the stage completes when sessions may be opened. */
+    /** Replays the stored state. The stage completes when sessions may be opened. */
     public CompletionStage<Void> start() {
         return log.open()
                 .thenCompose(done -> retained.log().open())
@@ -205,7 +211,10 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return open && failedShards.usable(key);
     }
 
-    /** Whoever could not publish its will itself hears so now, not when the will is due. */
+    /**
+     * Returns a refusal if the client could not publish its will, so that it is rejected at connect
+     * time rather than when the will is due.
+     */
     private @Nullable Refusal judgeWill(SessionRequest request) {
         Will will = request.will();
         if (will == null) {
@@ -219,7 +228,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
         boolean name = refusal.reason() == Reason.INVALID_REQUEST;
         Reason reason = name ? Reason.INVALID_TOPIC_NAME : refusal.reason();
-        return new Refusal(reason, "the will: " + refusal.message());
+        return new Refusal(reason, "the will cannot be published: " + refusal.message());
     }
 
     private static void releaseWill(SessionRequest request) {
@@ -229,28 +238,28 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
     }
 
-    /** Publishes for the administration. */
+    /** Returns a publisher for the administration API. */
     public DirectPublisher publisher() {
         return new DirectPublisher(contexts, services, () -> open);
     }
 
-    /** Publishing and reading without a session. */
+    /** Returns the service for publishing and reading without a session. */
     @Override
     public Messages messages() {
         return messages;
     }
 
-    /** Where the broker tells subscribers about itself. */
+    /** Returns the publisher of the broker's {@code $SYS} topics. */
     public SysTopics sys() {
         return sys;
     }
 
-    /** Shows what is kept. */
+    /** Returns the administrative view of the sessions. */
     public SessionDirectory directory() {
         return new SessionDirectory(this, services);
     }
 
-    /** Lists and deletes retained messages. */
+    /** Returns the administrative view of the retained messages. */
     public RetainedDirectory retainedDirectory() {
         return new RetainedDirectory(retained, services, background);
     }
@@ -299,7 +308,10 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return log;
     }
 
-    /** The session if a connection holds it now; to be used on that connection's loop. */
+    /**
+     * Returns the session if it is connected, else null. Use it only on its connection's event
+     * loop.
+     */
     @Nullable OnlineSession online(String key) {
         return slots.holder(key) instanceof Connection connection ? connection.session : null;
     }
@@ -316,11 +328,14 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return offline.delete(key);
     }
 
-    /** Every session's connection hears that the broker stops; wills stay for the next start. */
+    /**
+     * Notifies all connections that the broker is shutting down. Wills stay stored for the next
+     * start.
+     */
     @Override
     public void close() {
         open = false;
-        Refusal reason = new Refusal(Reason.SHUTTING_DOWN, "the broker stops");
+        Refusal reason = new Refusal(Reason.SHUTTING_DOWN, "the broker is shutting down");
         for (SessionOwnership.Claim holder : slots.holders()) {
             if (holder instanceof Connection connection) {
                 connection.end(reason);
@@ -332,7 +347,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         gauges.close();
     }
 
-    /** One connection's claim on a session, from its wish to its end. */
+    /** One connection's claim on a session, from the connect request until the connection ends. */
     final class Connection implements FailedShards.Dependent {
         private final String key;
         private final SessionRequest request;
@@ -387,7 +402,8 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
         @Override
         public void wanted() {
-            String message = "another connection has taken session '" + request.clientId() + "'";
+            String message =
+                    "another connection has taken over session '" + request.clientId() + "'";
             end(new Refusal(Reason.TAKEN_OVER, message));
         }
 
@@ -412,7 +428,9 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             }
         }
 
-        /** Its loop ended without closing it: what can be done elsewhere is done. */
+        /**
+         * Cleans up as far as possible after the event loop terminated without closing the session.
+         */
         private void abandoned() {
             if (session != null) {
                 session.uncount();
@@ -432,12 +450,12 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
         private void begin() {
             Refusal refused = usable(key) ? pendingRefusal : NOT_READY;
-            if (refused != null) { // it may have waited while the shard failed
+            if (refused != null) { // The shard may have failed while the claim waited.
                 refuse(refused);
                 return;
             }
             if (!log.pinned(key, this)) {
-                granted(); // the shard was read again
+                granted(); // The shard was reloaded.
                 return;
             }
             SessionOpening opening =
@@ -462,7 +480,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             }
         }
 
-        /** Returns false if the session waits for its permit; it begins again after that. */
+        /** Returns false if the session must wait for a resume permit; opening is then retried. */
         private boolean hasTurn(ResumedState state) {
             if (permit != null) {
                 return true;
@@ -493,7 +511,8 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
 
         /**
-         * Returns false if the session's table has to be read first; it begins again after that.
+         * Returns false if the session's position table must be loaded first; opening is then
+         * retried.
          */
         private boolean supplyTable(ResumedState state) {
             long id = state.positions().tableId();
@@ -528,7 +547,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             beginAgain();
         }
 
-        /** The session may have changed meanwhile: it is looked at again. */
+        /** Restarts opening, because the stored session may have changed meanwhile. */
         private void beginAgain() {
             try {
                 request.loop().execute(this::begin);
@@ -538,7 +557,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             }
         }
 
-        /** Notes what must outlive the connection: the session, or its will alone. */
+        /** Stores the state that must outlive the connection: the session, or only its will. */
         private void note(SessionOpening opening) {
             StateWriter<StoredSession> journal = log.writer(Objects.requireNonNull(context).turn);
             if (opening.forget()) {
@@ -604,7 +623,9 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             callback.completed(opened, null);
         }
 
-        /** The session has let go of its loop's feeds; what remains of it is decided here. */
+        /**
+         * Called when the session has detached from its feeds, to handle its will and stored state.
+         */
         void ended(OnlineSession ended, End end) {
             LoopContext held = Objects.requireNonNull(context);
             session = null;
@@ -612,7 +633,9 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
 
         /**
-         * @param withoutWill whether its will is not wanted any more
+         * Releases the session, or hands it to the job that publishes its will.
+         *
+         * @param withoutWill true if the will is to be discarded
          */
         private void leave(LoopContext held, boolean kept, boolean withoutWill) {
             boolean will = request.will() != null;
@@ -622,7 +645,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             contexts.release(request.principal().tenant(), held);
             Reason why = ending == null ? null : ending.reason();
             if (why == Reason.SHUTTING_DOWN || why == Reason.STORAGE_FAILED) {
-                release(); // the next start, or who reads the shard again, does what is due
+                release(); // The next start or shard reload handles the will and expiry.
             } else if (will && !withoutWill) {
                 handOver();
             } else {

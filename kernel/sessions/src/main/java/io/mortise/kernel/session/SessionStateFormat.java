@@ -135,7 +135,7 @@ final class SessionStateFormat {
                                                 writePlace(writePartition(out, partition), place)));
     }
 
-    /** Returns true if there is any state of exchanges with the client at QoS 1 or 2. */
+    /** Returns true if the session has any state of QoS 1 or 2 exchanges with the client. */
     private static boolean hasExchanges(StoredSession session) {
         return !session.outbound.isEmpty()
                 || !session.inbound.isEmpty()
@@ -184,7 +184,7 @@ final class SessionStateFormat {
             session.outbound.put(in.readUnsignedShort(), readOutbound(in));
         }
         readInbound(session, in);
-        if (in.isReadable()) { // 0.3 ended here
+        if (in.isReadable()) { // The format of release 0.3 ends here.
             session.cutOffAtMillis = in.readLong();
             readRetained(session, in);
         }

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** What one connected session is subscribed to. Used on its loop. */
+/** The non-shared subscriptions of one connected session. Confined to the session's event loop. */
 final class SessionSubscriptions {
     private final ClientSubscriber session;
     private final DeliveryLoop delivery;
@@ -42,7 +42,7 @@ final class SessionSubscriptions {
         this.delivery = delivery;
     }
 
-    /** Whether a subscription does not want what the session itself publishes. */
+    /** Returns true if any subscription has the No Local option. */
     boolean anyNoLocal() {
         return noLocals > 0;
     }
@@ -50,7 +50,7 @@ final class SessionSubscriptions {
     /**
      * Adds or replaces a subscription.
      *
-     * @return whether there was no such subscription
+     * @return true if the subscription is new
      */
     boolean add(Subscription subscription) {
         Bound old =
@@ -63,7 +63,7 @@ final class SessionSubscriptions {
         return old == null;
     }
 
-    /** Removes a subscription; whether it was there. */
+    /** Removes a subscription. Returns true if it existed. */
     boolean remove(AddressFilter filter) {
         Bound bound = bounds.remove(filter.text());
         if (bound != null) {
@@ -97,13 +97,13 @@ final class SessionSubscriptions {
         return bounds.size();
     }
 
-    /** Removes all. */
+    /** Removes all subscriptions. */
     void clear() {
         bounds.values().forEach(this::release);
         bounds.clear();
     }
 
-    /** Whether records of the topic may match one. */
+    /** Returns true if records of the topic may match a subscription. */
     boolean mayHold(Topic topic) {
         boolean named =
                 isCatchAll(topic) ? !firstLevels.isEmpty() : firstLevels.containsKey(topic.name());
@@ -151,14 +151,14 @@ final class SessionSubscriptions {
         }
     }
 
-    /** Returns true if an older filter than the one just added begins with a wildcard. */
+    /** Returns true if a filter other than the one just added begins with a wildcard. */
     boolean hadWildcardBefore(AddressFilter added) {
         return wildcards > (Feeds.wildcard(Feeds.firstLevel(added)) ? 1 : 0);
     }
 
     /**
-     * Returns true if an older filter than the one just added names a topic, or needs the
-     * catch-all.
+     * Returns true if a filter other than the one just added names the topic or, for the catch-all
+     * topic, begins with any literal level.
      */
     boolean hadLiteralBefore(AddressFilter added, Topic topic) {
         String first = Feeds.firstLevel(added);
@@ -168,7 +168,7 @@ final class SessionSubscriptions {
         return firstLevels.getOrDefault(topic.name(), 0) > (first.equals(topic.name()) ? 1 : 0);
     }
 
-    /** The subscriptions now, in no order. */
+    /** Returns the current subscriptions, in no particular order. */
     List<Subscription> all() {
         return bounds.values().stream().map(Bound::subscription).filter(Objects::nonNull).toList();
     }

@@ -28,11 +28,14 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The groups that sessions share messages in (MQTT 5.0, section 4.8.2): each is a durable queue,
- * there as long as somebody is in the group. Any thread.
+ * Manages shared subscription groups (MQTT 5.0, section 4.8.2). Each group is a durable queue that
+ * exists as long as the group has a member. Thread-safe.
  */
 final class SharedGroups {
-    /** Until then those whose sessions went with the last process may come back. */
+    /**
+     * The time after a start during which clients without a persistent session can rejoin before
+     * empty groups are deleted.
+     */
     private static final long COME_BACK_NANOS = 60_000_000_000L;
 
     private static final long RETRY_NANOS = 1_000_000_000L;
@@ -43,7 +46,9 @@ final class SharedGroups {
     private final BooleanSupplier known;
 
     /**
-     * @param known whether all kept sessions are known
+     * Creates the manager.
+     *
+     * @param known returns true if all persistent sessions have been loaded
      */
     SharedGroups(
             QueueRegistry queues,
@@ -56,7 +61,7 @@ final class SharedGroups {
         this.known = known;
     }
 
-    /** Sessions are open: groups whose last member leaves go from now on. */
+    /** Starts deleting groups whose last member leaves. Called once sessions can be opened. */
     void start() {
         members.onEmpty(group -> services.scheduler().execute(() -> look(group)));
         services.scheduler()
@@ -74,7 +79,7 @@ final class SharedGroups {
         look(new TenantId(group.substring(0, slash)), group.substring(slash + 1));
     }
 
-    /** Deletes a group that nobody is in. */
+    /** Deletes a group if it has no members. */
     private void look(TenantId tenant, String filter) {
         if (!known.getAsBoolean()) {
             services.scheduler().schedule(() -> look(tenant, filter), RETRY_NANOS);
@@ -82,25 +87,25 @@ final class SharedGroups {
         }
         NamedQueue queue = queues.find(tenant, filter);
         if (queue != null && !members.any(tenant.name() + "/" + filter)) {
-            queue.delete(true, false, Runnable::run); // refused while others are connected
+            queue.delete(true, false, Runnable::run); // Refused while members are connected.
         }
     }
 
-    /** A connected session left a group, or ended. */
+    /** Called when a connected session has left a group or has ended. */
     void left(TenantId tenant, AddressFilter filter) {
         services.scheduler().execute(() -> look(tenant, filter.text()));
     }
 
-    /** Told on the session's loop. */
+    /** The callbacks of a join, called on the session's event loop. */
     interface Joining {
-        /** It is in the group, whose messages may come at once. */
+        /** Called with the session's consumer of the group. Messages may arrive immediately. */
         void consumer(QueueConsumer consumer);
 
-        /** What is published from now on is the group's, or it was refused. */
+        /** Called with null once the group receives newly published messages, or with a refusal. */
         void completed(@Nullable Refusal refusal);
     }
 
-    /** Joins a group, which is made if need be; returns at once. */
+    /** Joins a group asynchronously, creating it if necessary. */
     void join(OnlineSession session, AddressFilter filter, QueueListener to, Joining joining) {
         Executor loop = session.request().loop();
         QueueSpec spec =
@@ -135,7 +140,7 @@ final class SharedGroups {
                         (done, failed) -> {
                             Refusal refusal = failed == null ? null : refusal(failed);
                             if (refusal != null && refusal.reason() == Reason.UNKNOWN_RESOURCE) {
-                                join(session, filter, to, joining); // its last member just left
+                                join(session, filter, to, joining); // Its last member just left.
                             } else {
                                 joining.completed(refusal);
                             }
@@ -150,6 +155,7 @@ final class SharedGroups {
     private static Refusal refusal(Throwable failed) {
         return failed instanceof RefusedException refused
                 ? refused.refusal()
-                : new Refusal(Reason.INTERNAL_ERROR, "joining a group: " + failed);
+                : new Refusal(
+                        Reason.INTERNAL_ERROR, "cannot join the shared subscription: " + failed);
     }
 }

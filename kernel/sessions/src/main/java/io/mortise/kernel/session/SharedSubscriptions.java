@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The groups that one connected session is in. Their messages are delivered at QoS 1 at most and
- * are not the session's own: what it has not acknowledged when its connection ends goes to the
- * others. Used on the session's loop.
+ * The shared subscriptions of one connected session. Their messages are delivered with at most QoS
+ * 1 and belong to the group: messages that are unacknowledged when the connection ends go to other
+ * members. Confined to the session's event loop.
  */
 final class SharedSubscriptions {
     private static final int[] NO_IDENTIFIERS = {};
@@ -32,10 +32,10 @@ final class SharedSubscriptions {
     private final InFlight inFlight;
     private List<Member> members = List.of();
 
-    /** Those left, which may have messages to acknowledge. */
+    /** Memberships that have ended but may still have unacknowledged messages. */
     private final List<Member> former = new ArrayList<>(0);
 
-    /** A message was refused, and is offered again when there is room. */
+    /** True if a message was rejected and must be offered again when there is capacity. */
     private boolean refused;
 
     SharedSubscriptions(OnlineSession session, SharedGroups groups, InFlight inFlight) {
@@ -54,8 +54,8 @@ final class SharedSubscriptions {
     }
 
     /**
-     * Joins a group, or changes how it is in it; {@code then} is told once it holds. Messages come
-     * when it is {@linkplain #open opened}.
+     * Joins a group, or updates the subscription's options, and then calls {@code then}. Delivery
+     * starts when the membership is {@linkplain #open opened}.
      */
     void join(Subscription subscription, Journal.Confirmation then) {
         Member known = member(subscription.filter());
@@ -76,17 +76,17 @@ final class SharedSubscriptions {
         return filter.shared() && member(filter) != null;
     }
 
-    /** How many groups it is in. */
+    /** Returns the number of groups that the session is in. */
     int size() {
         return members.size();
     }
 
-    /** By which it is in its groups. */
+    /** Returns the session's shared subscriptions. */
     List<Subscription> all() {
         return members.stream().map(it -> it.subscription).toList();
     }
 
-    /** The client knows that it is in a group. */
+    /** Starts delivery from a group, once the subscription has been confirmed to the client. */
     void open(AddressFilter filter) {
         Member member = member(filter);
         if (member != null) {
@@ -95,7 +95,10 @@ final class SharedSubscriptions {
         }
     }
 
-    /** Leaves a group, whether it was in it. What it has already is still its to acknowledge. */
+    /**
+     * Leaves a group and returns true if the session was a member. The session can still
+     * acknowledge the messages that it has received.
+     */
     boolean leave(AddressFilter filter) {
         Member member = member(filter);
         if (member == null) {
@@ -108,7 +111,7 @@ final class SharedSubscriptions {
         return true;
     }
 
-    /** A message was acknowledged, or the receiver can take again. */
+    /** Resumes delivery after a message was acknowledged or the receiver has capacity again. */
     void goOn() {
         if (refused && session.takes() && !inFlight.full()) {
             refused = false;
@@ -118,7 +121,7 @@ final class SharedSubscriptions {
         }
     }
 
-    /** The connection has ended. */
+    /** Leaves all groups when the connection has ended. */
     void close() {
         inFlight.removeShared();
         members.forEach(Member::leave);
@@ -138,7 +141,7 @@ final class SharedSubscriptions {
         }
     }
 
-    /** In one group. */
+    /** The session's membership in one group. */
     private final class Member implements QueueListener, SharedGroups.Joining {
         private Subscription subscription;
         private Journal.@Nullable Confirmation joined;
@@ -177,7 +180,7 @@ final class SharedSubscriptions {
             }
         }
 
-        /** What it has not acknowledged goes to others. */
+        /** Closes the consumer, so that its unacknowledged messages go to other members. */
         void end() {
             if (consumer != null) {
                 consumer.close();
@@ -240,7 +243,7 @@ final class SharedSubscriptions {
         @Override
         public void closed(Refusal reason) {
             if (reason.reason() == Reason.UNKNOWN_RESOURCE && !left && joined == null) {
-                join(refusal -> {}); // deleted because nobody else was in it any more
+                join(refusal -> {}); // The group was deleted after its other members left.
             }
         }
     }

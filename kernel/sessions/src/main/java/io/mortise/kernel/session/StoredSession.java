@@ -19,27 +19,31 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What is kept of a session while no connection holds it; of one that ends with its connection, the
- * will alone, in case the broker dies before. Guarded by its shard's lock.
+ * The state of a session that outlives its connection. A session that is not persistent stores only
+ * its will, in case the broker crashes. Guarded by its shard's lock.
  */
 final class StoredSession extends FoldedState {
-    /** Expiry that never comes. */
+    /** The expiry interval of a session that never expires. */
     static final long NEVER = 0xFFFF_FFFFL;
 
-    /** {@link #disconnectedAtMillis} while a connection holds the session. */
+    /** The value of {@link #disconnectedAtMillis} while the session is connected. */
     static final long CONNECTED = -1;
 
     /** Position in a partition that had no leader when the session subscribed. */
     static final long UNSETTLED = -1;
 
-    /** Offset of a position that only holds finished records: the table has the real one. */
+    /**
+     * The offset of a position that only tracks completed records; the actual offset is in the
+     * position table.
+     */
     private static final long IN_TABLE = -3;
 
     /**
-     * A message on its way out.
+     * An outbound message in flight.
      *
-     * @param partition that it is read from, at {@code place}; null if it is read from no log
-     * @param retained which retained message it is, if it was sent as one
+     * @param partition the partition that holds it at {@code place}; null if it is not read from a
+     *     log
+     * @param retained identifies the retained message, if it was sent as one
      */
     record Outbound(
             byte state,
@@ -51,7 +55,7 @@ final class StoredSession extends FoldedState {
             this(state, qos, partition, place, null);
         }
 
-        /** Of its record. */
+        /** Returns the offset of the message's record. */
         long offset() {
             return place.recordOffset();
         }
@@ -65,15 +69,15 @@ final class StoredSession extends FoldedState {
         }
     }
 
-    /** Which message an address retained: that of a place in its topic's log. */
+    /** Identifies a retained message by its address and its location in its topic's log. */
     record RetainedPlace(String address, PartitionKey partition, int epoch, long offset) {}
 
-    /** Where a session reads on in a partition: a {@link LogPosition}. */
+    /** The mutable {@link LogPosition} at which a session resumes in a partition. */
     static final class Position {
         long offset;
         long within = LogPosition.OUTSIDE;
 
-        /** Records that come later, and are done with; null while there never were any. */
+        /** Completed records after the position; null if there have never been any. */
         private @Nullable TreeSet<LogPosition> finished;
 
         Position(long offset) {
@@ -110,7 +114,7 @@ final class StoredSession extends FoldedState {
     final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
     final FilterStarts filterStarts = new FilterStarts();
 
-    /** The table that has the positions which {@link #positions} lacks. */
+    /** The id of the table that supplies the positions missing from {@link #positions}. */
     long tableId = PositionTable.NONE.id();
 
     final Map<PartitionKey, Position> positions = new HashMap<>();
@@ -118,18 +122,21 @@ final class StoredSession extends FoldedState {
     int lastIdentifier;
 
     /**
-     * When a connection was last found to be gone of which it is not known what it had sent; what
-     * is of before may be a repeat.
+     * The last time that a connection was found to have ended without saving its messages in
+     * flight. Messages up to this time may be duplicates.
      */
     long cutOffAtMillis = Long.MIN_VALUE;
 
     /** Identifiers of exactly-once publishes that the client has not released. */
     final Map<Integer, Place> inbound = new HashMap<>();
 
-    /** Where the record of an inbound identifier went. */
+    /** The partition and offset of the record of an inbound publish. */
     record Place(PartitionKey partition, long offset) {}
 
-    /** Exactly-once publishes up to this are known here, and those in {@link #seenBeyond}. */
+    /**
+     * All exactly-once publishes up to this sequence number are recorded, as are those in {@link
+     * #seenBeyond}.
+     */
     long seen;
 
     final TreeSet<Long> seenBeyond = new TreeSet<>();
@@ -153,26 +160,29 @@ final class StoredSession extends FoldedState {
         return seenBeyond.isEmpty() ? seen : seenBeyond.last();
     }
 
-    /** Whether nothing is left of it when its connection has ended and its will is published. */
+    /**
+     * Returns true if the session is deleted once its connection has ended and its will is
+     * published.
+     */
     boolean endsWithConnection() {
         return expirySeconds == 0;
     }
 
-    /** When it is forgotten, if nobody connects. */
+    /** Returns the time at which the session expires unless a client connects. */
     long expiryAtMillis() {
         return expirySeconds == NEVER
                 ? Long.MAX_VALUE
                 : disconnectedAtMillis + 1000 * expirySeconds;
     }
 
-    /** When its will is due; {@link Long#MAX_VALUE} if it has none. */
+    /** Returns the time at which the will is due, or {@link Long#MAX_VALUE} if there is no will. */
     long willAtMillis() {
         return will == null
                 ? Long.MAX_VALUE
                 : Math.min(disconnectedAtMillis + 1000 * willDelaySeconds, expiryAtMillis());
     }
 
-    /** Whether it does not know where it reads on in some partition. */
+    /** Returns true if the position in any partition is {@link #UNSETTLED}. */
     boolean unsettled() {
         for (Position each : positions.values()) {
             if (each.offset == UNSETTLED) {
@@ -182,7 +192,7 @@ final class StoredSession extends FoldedState {
         return false;
     }
 
-    /** Whether it is in a group. */
+    /** Returns true if the session has a shared subscription. */
     boolean shares() {
         for (Subscription each : subscriptions.values()) {
             if (each.filter().shared()) {
@@ -208,7 +218,10 @@ final class StoredSession extends FoldedState {
         return new SavedPositions(tableId, explicit);
     }
 
-    /** An unsettled position does not replace a known one, which was settled in the background. */
+    /**
+     * Replaces all positions. An unsettled position does not replace a known one, which was settled
+     * in the background.
+     */
     void replacePositions(SavedPositions saved) {
         tableId = saved.tableId();
         positions.keySet().retainAll(saved.explicit().keySet());

@@ -17,7 +17,10 @@ import io.mortise.spi.security.ResourceType;
 
 import org.jspecify.annotations.Nullable;
 
-/** Which subscriptions are granted. What a wildcard lets through is asked at each match. */
+/**
+ * Decides which subscriptions are granted. For wildcard filters, read permission is checked for
+ * each matching message instead.
+ */
 final class SubscribeRules {
     private SubscribeRules() {}
 

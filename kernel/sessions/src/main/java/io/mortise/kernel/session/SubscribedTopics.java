@@ -17,10 +17,9 @@ public final class SubscribedTopics {
     private SubscribedTopics() {}
 
     /**
-     * Looks at every stored session. May block.
+     * Searches all stored sessions for subscriptions to the given topics. May block.
      *
-     * @return those of the topics in which a subscription may match; null while sessions are being
-     *     recovered
+     * @return the topics in which a subscription may match; null while sessions are being recovered
      */
     public static @Nullable List<Topic> among(Collection<Topic> topics, SessionRegistry sessions) {
         StateLog<StoredSession> log = sessions.log();

@@ -27,11 +27,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one connected session asks to be subscribed to: checks, changes, and confirms when that is
- * noted. Used on its loop.
+ * Handles the subscribe and unsubscribe requests of one connected session: validates and applies
+ * them, and confirms them once they are durable. Confined to the session's event loop.
  */
 final class Subscribing {
-    /** The most subscriptions of one session, shared ones included. */
+    /** The maximum number of subscriptions of one session, including shared ones. */
     static final int MAX_SUBSCRIPTIONS = 100_000;
 
     // A consumer without a persistent session gets a few short filters even when the heap is full.
@@ -50,9 +50,10 @@ final class Subscribing {
     private final PositionTables tables;
 
     /**
-     * What an earlier connection noted and this one has left as it was. Asked for again, as clients
-     * do, it is confirmed at once: one that has got all it wanted by then may hang up with the
-     * confirmation unread, and TCP drops what it had acknowledged last (RFC 1122, 4.2.2.13).
+     * The subscriptions that an earlier connection stored and this one has not changed. Clients
+     * usually request them again, and such a request is confirmed immediately. Otherwise a client
+     * that has received all it wanted might close with the confirmation unread, and TCP would then
+     * drop its last acknowledgements (RFC 1122, 4.2.2.13).
      */
     private final Map<AddressFilter, Subscription> noted = new HashMap<>();
 
@@ -114,7 +115,9 @@ final class Subscribing {
         }
     }
 
-    /** Notes where new filters begin in the partitions that the session reads already. */
+    /**
+     * Records the start offsets of new filters in the partitions that the session already reads.
+     */
     private void noteStarts(List<Subscription> granted) {
         List<AddressFilter> added =
                 granted.stream()
@@ -168,7 +171,7 @@ final class Subscribing {
                 : session.context().delivery.services().memory().admit("a new subscription");
     }
 
-    /** Retained messages are not sent to groups (MQTT 5.0, 4.8.2). */
+    /** Adds a shared subscription. It receives no retained messages (MQTT 5.0, 4.8.2). */
     private void share(Subscription subscription, Confirmations all) {
         shared.join(
                 subscription,
@@ -261,7 +264,10 @@ final class Subscribing {
         return from;
     }
 
-    /** After a crash it would not be read again: nobody wants it from the log any more. */
+    /**
+     * Journals the QoS 1 messages in flight that a removed filter may match, because they would not
+     * be read from the log again after a crash.
+     */
     private void noteInFlight(AddressFilter filter) {
         if (!journal.kept() || filter.shared()) {
             return;

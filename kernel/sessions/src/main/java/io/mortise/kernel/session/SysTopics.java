@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What the broker tells about itself below {@code $SYS/broker/}: retained in memory beside the
- * stored messages, and in no log. The figures are of the whole node, so only the default tenant has
- * them. Any thread.
+ * Publishes the broker's status below {@code $SYS/broker/}. The messages are retained in memory
+ * only and are not written to a log. The values cover the whole node, so only the default tenant
+ * receives them. Thread-safe.
  */
 public final class SysTopics {
     private static final PartitionKey NO_LOG = new PartitionKey(new TopicId(new UUID(0, 0)), 0);
@@ -43,9 +43,9 @@ public final class SysTopics {
     }
 
     /**
-     * Retains a text and sends it, at QoS 0, to who is subscribed. It is encoded once for all.
+     * Retains a text and sends it to the subscribers at QoS 0. It is encoded once for all of them.
      *
-     * @param topic below {@code $SYS/broker/}
+     * @param topic the address relative to {@code $SYS/broker/}
      */
     public synchronized void publish(String topic, String text) {
         String address = PublishRules.OF_THE_BROKER + topic;
@@ -58,12 +58,15 @@ public final class SysTopics {
         contexts.deliverUnstored(TenantId.DEFAULT, single);
     }
 
-    /** Whether a message is one of these. */
+    /** Returns true if a message is a {@code $SYS} message. */
     static boolean made(RetainedMessage message) {
         return message.partition().equals(NO_LOG);
     }
 
-    /** These for filters that begin with {@code $SYS}, and {@code stored} for all others. */
+    /**
+     * Returns a view that serves {@code $SYS} addresses from here and all others from {@code
+     * stored}.
+     */
     RetainedMessages beside(RetainedMessages stored) {
         return new RetainedMessages() {
             @Override

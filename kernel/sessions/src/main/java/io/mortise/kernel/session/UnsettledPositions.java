@@ -22,9 +22,10 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Kept sessions that subscribed while a partition had no leader: nobody could tell its end. Nothing
- * is published to it until it is led again, so where that leadership begins is where they read on,
- * whether they are connected then or not. Used in the background but for {@link #noted}.
+ * Resolves the positions of persistent sessions that subscribed while a partition had no leader, so
+ * that its end offset was unknown. Nothing is published to the partition until it has a leader
+ * again, so the sessions resume at the start of that leadership, whether or not they are connected
+ * then. Runs on the background executor, except for {@link #noted}.
  */
 final class UnsettledPositions implements Topics.TopicListener {
     private static final long RETRY_NANOS = 100_000_000L;
@@ -36,7 +37,9 @@ final class UnsettledPositions implements Topics.TopicListener {
     private @Nullable Registration changes;
 
     /**
-     * @param background runs one task after the other
+     * Creates the tracker.
+     *
+     * @param background an executor that runs its tasks serially
      */
     UnsettledPositions(StateLog<StoredSession> log, Executor background) {
         this.log = log;
@@ -44,7 +47,7 @@ final class UnsettledPositions implements Topics.TopicListener {
         this.notes = new StateWriter<>(log, turn);
     }
 
-    /** Finds what earlier runs left. */
+    /** Finds the unsettled positions left by earlier runs and starts watching topics. */
     void start() {
         for (StateLog.Shard<StoredSession> shard : log.shards()) {
             log.each(
@@ -64,7 +67,7 @@ final class UnsettledPositions implements Topics.TopicListener {
         return sessions.computeIfAbsent(partition, p -> new HashSet<>());
     }
 
-    /** A session has noted where it reads on; some of that it may not know. */
+    /** Called when a session has saved positions, some of which may be unsettled. */
     void noted(String session, Map<PartitionKey, Long> positions) {
         positions.forEach(
                 (partition, offset) -> {
@@ -78,7 +81,7 @@ final class UnsettledPositions implements Topics.TopicListener {
         of(partition).add(session);
         Topic topic = log.services().topics().find(partition.topic());
         if (topic != null) {
-            settle(topic, partition.index()); // it may be led by now
+            settle(topic, partition.index()); // It may have a leader by now.
         }
     }
 

@@ -1,21 +1,22 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sessions of MQTT clients: who is connected, what they subscribed to, what is in flight, retained
- * messages and wills. A session is used on its connection's loop; what outlives it is in {@link
- * io.mortise.kernel.state.StateLog}s. How it works: docs/internals/sessions.md.
+ * Sessions of MQTT clients: connections, subscriptions, messages in flight, retained messages and
+ * wills. A session is confined to its connection's event loop. State that outlives the connection
+ * is stored in {@link io.mortise.kernel.state.StateLog}s. See docs/internals/sessions.md for the
+ * design.
  *
  * <p>Imports {@code delivery}, {@code queue}, {@code record}, {@code routing}, {@code state},
  * {@code timer}.
  *
  * <ul>
- *   <li>What a CONNACK, SUBACK, PUBREC or PUBACK promised outlives the process ({@code
+ *   <li>State confirmed by a CONNACK, SUBACK, PUBREC or PUBACK survives a crash ({@code
  *       SessionCrashTest}, {@code SessionModelTest}).
- *   <li>A QoS 2 publish is in the log once, whatever single partition fails ({@code
+ *   <li>A QoS 2 publish is in the log exactly once, even if any one partition fails ({@code
  *       SessionFaultsTest}).
- *   <li>A subscriber ends with the newest value of every address ({@code RetainedStateTest}, {@code
- *       SessionModelTest}).
- *   <li>A client id has one connection ({@code SessionTest}).
+ *   <li>The last message that a subscriber receives for an address is the newest ({@code
+ *       RetainedStateTest}, {@code SessionModelTest}).
+ *   <li>A client id has at most one connection ({@code SessionTest}).
  * </ul>
  */
 @NullMarked

@@ -5,7 +5,7 @@ package io.mortise.protocol.mqtt;
 import io.mortise.spi.protocol.Detector;
 import io.netty.buffer.ByteBuf;
 
-/** Recognises a CONNECT: its type, its length, and the beginning of the protocol name. */
+/** Detects an MQTT CONNECT by its packet type and the beginning of the protocol name. */
 final class MqttDetector implements Detector {
     private static final int CONNECT = 0x10;
 
@@ -23,11 +23,11 @@ final class MqttDetector implements Detector {
         while (name < readable && name < 5 && bytes.getByte(start + name) < 0) {
             name++;
         }
-        name += 3; // the length's last byte, and the two of the name's length
+        name += 3; // Skip the last length byte and the name's two-byte length.
         if (readable < name + 2) {
             return Detection.NEED_MORE;
         }
-        // "MQTT", and the "MQIsdp" of 3.1, which gets its refusal.
+        // Matches "MQTT", and also the "MQIsdp" of MQTT 3.1 so that it gets a proper refusal.
         boolean match =
                 bytes.getByte(start + name) == 'M' && bytes.getByte(start + name + 1) == 'Q';
         return match ? Detection.MATCH : Detection.NO_MATCH;

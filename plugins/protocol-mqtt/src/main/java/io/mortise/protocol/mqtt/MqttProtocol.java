@@ -8,7 +8,7 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
 
-/** The plugin {@code protocol-mqtt}. */
+/** The entry point of the {@code protocol-mqtt} plugin. */
 public final class MqttProtocol implements ProtocolProvider {
     private static final String LISTENER = "mqtt";
     private static final int PORT = 1883;

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 
-/** The started plugin: takes connections, one set of handlers for each event loop. */
+/** The running plugin. Accepts connections and keeps one set of handlers per event loop. */
 final class MqttServer implements Protocol, TopicNaming {
     private final ProtocolContext context;
     private final MqttSettings settings;
@@ -45,7 +45,7 @@ final class MqttServer implements Protocol, TopicNaming {
         listener = registration;
     }
 
-    /** Takes an accepted connection, on its event loop. */
+    /** Sets up an accepted connection. Called on the connection's event loop. */
     void accept(Connection connection) {
         LoopHandlers handlers = loops.accept(connection);
         counters.openedConnections().add(1);
@@ -71,7 +71,7 @@ final class MqttServer implements Protocol, TopicNaming {
                                         connection ->
                                                 connection.disconnect(
                                                         ReasonCode.SERVER_SHUTTING_DOWN,
-                                                        "the broker's MQTT plugin stops")),
+                                                        "the broker's MQTT plugin is stopping")),
                 context.clock(),
                 timeoutNanos);
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** MQTT 3.1.1 and 5.0 for Mortise: the plugin's entry. */
+/** The entry point of the MQTT 3.1.1 and 5.0 plugin. */
 @NullMarked
 package io.mortise.protocol.mqtt;
 

@@ -3,8 +3,8 @@
 package io.mortise.protocol.mqtt.codec;
 
 /**
- * PUBACK, PUBREC, PUBREL or PUBCOMP (MQTT 5.0, 3.4 to 3.7). The decoder reuses one instance, valid
- * until its next frame.
+ * PUBACK, PUBREC, PUBREL or PUBCOMP (MQTT 5.0, 3.4 to 3.7). The decoder reuses one instance, which
+ * is valid until the next frame is decoded.
  */
 public final class Acknowledgement implements Packet {
     private final Properties properties;
@@ -12,7 +12,7 @@ public final class Acknowledgement implements Packet {
     private int packetId;
     private ReasonCode reason;
 
-    /** For a packet to be sent; the type is one of the four. */
+    /** Creates a packet to send. The type must be PUBACK, PUBREC, PUBREL or PUBCOMP. */
     public Acknowledgement(
             PacketType type, int packetId, ReasonCode reason, Properties properties) {
         this.type = type;
@@ -21,7 +21,7 @@ public final class Acknowledgement implements Packet {
         this.properties = properties;
     }
 
-    /** For the decoder. */
+    /** Creates the decoder's reusable instance. */
     Acknowledgement() {
         this(PacketType.PUBACK, 0, ReasonCode.SUCCESS, new Properties());
     }
@@ -37,22 +37,22 @@ public final class Acknowledgement implements Packet {
         reason = newReason;
     }
 
-    /** PUBACK, PUBREC, PUBREL or PUBCOMP. */
+    /** Returns the packet type: PUBACK, PUBREC, PUBREL or PUBCOMP. */
     public PacketType type() {
         return type;
     }
 
-    /** 1 to 65535. */
+    /** Returns the packet identifier, 1 to 65535. */
     public int packetId() {
         return packetId;
     }
 
-    /** Success where the packet was too short to say. */
+    /** Returns the reason code, which is Success if the packet omitted it. */
     public ReasonCode reason() {
         return reason;
     }
 
-    /** Reason String and User Properties, if any. */
+    /** Returns the Reason String and User Properties, if any. */
     public Properties properties() {
         return properties;
     }

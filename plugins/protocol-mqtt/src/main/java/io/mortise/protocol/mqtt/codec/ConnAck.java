@@ -2,13 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.mqtt.codec;
 
-/**
- * CONNACK (MQTT 5.0, 3.2). In 3.1.1 the reason is written as the nearest of its five return codes.
- */
+/** CONNACK (MQTT 5.0, 3.2). In 3.1.1 the reason is mapped to the closest return code. */
 public record ConnAck(boolean sessionPresent, ReasonCode reason, Properties properties)
         implements Packet {
 
-    /** The return code of MQTT 3.1.1, 3.2.2.3. */
+    /** Returns the MQTT 3.1.1 return code (3.2.2.3) for a reason code. */
     static int returnCode(ReasonCode reason) {
         return switch (reason) {
             case SUCCESS -> 0;
@@ -20,7 +18,7 @@ public record ConnAck(boolean sessionPresent, ReasonCode reason, Properties prop
         };
     }
 
-    /** The reason that a 3.1.1 return code stands for. */
+    /** Returns the reason code for an MQTT 3.1.1 return code. */
     static ReasonCode reasonOf(int returnCode) {
         return switch (returnCode) {
             case 0 -> ReasonCode.SUCCESS;

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * CONNECT (MQTT 5.0, 3.1).
  *
- * @param cleanStart Clean Start, in 3.1.1 Clean Session
- * @param keepAliveSeconds 0 to 65535, 0 for none
- * @param clientId as sent, perhaps empty
- * @param properties empty in 3.1.1
- * @param password as sent; not copied, not to be changed
+ * @param cleanStart the Clean Start flag, called Clean Session in 3.1.1
+ * @param keepAliveSeconds 0 to 65535; 0 disables the keep alive
+ * @param clientId the client identifier as sent; may be empty
+ * @param properties the properties; empty in 3.1.1
+ * @param password the password as sent; not copied and must not be modified
  */
 public record Connect(
         ProtocolVersion version,
@@ -24,14 +24,14 @@ public record Connect(
         byte @Nullable [] password)
         implements Packet {
 
-    /** Session Expiry Interval; a 3.1.1 session without Clean Session never expires. */
+    /** Returns the Session Expiry Interval. A 3.1.1 session without Clean Session never expires. */
     public long sessionExpirySeconds() {
         return version.isV5()
                 ? properties.number(Property.SESSION_EXPIRY_INTERVAL, 0)
                 : cleanStart ? 0 : Properties.NEVER;
     }
 
-    /** Names the client only: neither user nor password belong in a log. */
+    /** Omits the user name and password, which must not appear in logs. */
     @Override
     public String toString() {
         return "Connect[" + version + ", clientId=" + clientId + "]";

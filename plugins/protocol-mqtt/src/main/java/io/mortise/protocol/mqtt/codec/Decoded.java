@@ -2,5 +2,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.mqtt.codec;
 
-/** What came out of a frame: a packet, or the reason why it is none. */
+/** The result of decoding a frame: a packet, or the reason why the frame is malformed. */
 public sealed interface Decoded permits Packet, Malformed {}

@@ -4,25 +4,26 @@ package io.mortise.protocol.mqtt.codec;
 
 import io.netty.buffer.ByteBuf;
 
-/** Finds the frames in a stream (MQTT 5.0, 2.1) without looking beyond their first five bytes. */
+/** Finds frame boundaries in a stream (MQTT 5.0, 2.1), reading at most five bytes per frame. */
 public final class FixedHeader {
-    /** The length is not all there yet. */
+    /** The Remaining Length has not been received completely. */
     public static final int INCOMPLETE = 0;
 
-    /** The length has no end within four bytes. */
+    /** The Remaining Length is longer than four bytes. */
     public static final int MALFORMED = -1;
 
-    /** The packet exceeds the maximum. */
+    /** The packet exceeds the maximum size. */
     public static final int TOO_LARGE = -2;
 
     private FixedHeader() {}
 
     /**
-     * Length of the frame at the reader index, which does not move.
+     * Returns the length of the frame at the reader index, without moving the index.
      *
-     * @param maxPacketBytes most bytes of a whole packet, fixed header included; checked before
-     *     anything else, so that a refused packet is never waited for
-     * @return 2 and more, or one of the constants; the frame itself need not be there yet
+     * @param maxPacketBytes the maximum packet size, including the fixed header; checked first, so
+     *     that an oversized packet is rejected without waiting for its body
+     * @return the length (at least 2), or one of this class's constants; the rest of the frame need
+     *     not have arrived
      */
     public static int frameLength(ByteBuf in, int maxPacketBytes) {
         int start = in.readerIndex() + 1;

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decodes frames. One decoder may serve all connections of a thread: it keeps nothing between
- * frames but the {@link Publish} and {@link Acknowledgement} that it fills anew each time.
+ * Decodes frames into packets. One decoder may serve all connections of a thread: its only state
+ * between frames is a reused {@link Publish} and {@link Acknowledgement}.
  */
 public final class PacketDecoder {
     private static final int CONNECT_RESERVED = 0x01;
@@ -25,11 +25,11 @@ public final class PacketDecoder {
     private final Acknowledgement acknowledgement = new Acknowledgement();
 
     /**
-     * Decodes the frame at the reader index and moves the index behind it.
+     * Decodes the frame at the reader index and advances the index past it.
      *
-     * @param in borrowed; holds the whole frame
-     * @param frameLength from {@link FixedHeader#frameLength}
-     * @param version what the connection agreed on; a CONNECT brings its own
+     * @param in borrowed; must contain the whole frame
+     * @param frameLength the result of {@link FixedHeader#frameLength}
+     * @param version the connection's protocol version; a CONNECT specifies its own
      */
     public Decoded decode(ByteBuf in, int frameLength, ProtocolVersion version) {
         int start = in.readerIndex();
@@ -65,9 +65,9 @@ public final class PacketDecoder {
     private void checkHeader(int first, int remaining, int headerLength) {
         PacketType type = PacketType.of(first);
         if (type == null) {
-            reader.malformed("packet type 0");
+            reader.malformed("packet type 0 is reserved");
         } else if (type != PacketType.PUBLISH && first != type.firstByte()) {
-            reader.malformed(type + " with flags " + (first & 0x0F)); // [MQTT-2.1.3-1]
+            reader.malformed(type + " with invalid flags " + (first & 0x0F)); // [MQTT-2.1.3-1]
         } else if (headerLength - 1 > VariableByteInteger.size(remaining)) {
             reader.malformed("remaining length longer than needed"); // [MQTT-1.5.5-1]
         }
@@ -106,7 +106,10 @@ public final class PacketDecoder {
             return ProtocolVersion.V5;
         }
         if (name.equals("MQIsdp") || name.equals("MQTT") && level != 4) {
-            String text = "protocol level " + level + ", spoken are 4 and 5";
+            String text =
+                    "protocol level "
+                            + level
+                            + " is not supported; use 4 (MQTT 3.1.1) or 5 (MQTT 5.0)";
             reader.fail(ReasonCode.UNSUPPORTED_PROTOCOL_VERSION, text); // 3.1.1, [3.1.2-2]
         } else if (!name.equals("MQTT")) {
             reader.malformed("protocol name is not MQTT"); // [MQTT-3.1.2-1]
@@ -121,7 +124,7 @@ public final class PacketDecoder {
         } else if (!will && (flags & (CONNECT_WILL_QOS | CONNECT_WILL_RETAIN)) != 0) {
             reader.malformed("will QoS or retain without a will"); // [MQTT-3.1.2-11], [-13]
         } else if ((flags & CONNECT_WILL_QOS) == CONNECT_WILL_QOS) {
-            reader.malformed("will QoS 3"); // [MQTT-3.1.2-12]
+            reader.malformed("will QoS 3 is invalid"); // [MQTT-3.1.2-12]
         } else if (!version.isV5()
                 && (flags & (CONNECT_USER_NAME | CONNECT_PASSWORD)) == CONNECT_PASSWORD) {
             reader.malformed("password without user name"); // 3.1.1, [MQTT-3.1.2-22]
@@ -143,9 +146,9 @@ public final class PacketDecoder {
         publish.reset(reader.bytes(), flags);
         int qos = publish.qos();
         if (qos == 3) {
-            reader.malformed("QoS 3"); // [MQTT-3.3.1-4]
+            reader.malformed("QoS 3 is invalid"); // [MQTT-3.3.1-4]
         } else if (qos == 0 && publish.isDuplicate()) {
-            reader.malformed("DUP with QoS 0"); // [MQTT-3.3.1-2]
+            reader.malformed("DUP must not be set with QoS 0"); // [MQTT-3.3.1-2]
         }
         int start = reader.position();
         long hash = reader.skipTopic();
@@ -198,11 +201,11 @@ public final class PacketDecoder {
         int options = reader.readByte();
         int reserved = version.isV5() ? 0xC0 : 0xFC;
         if ((options & 3) == 3) {
-            reader.malformed("subscription with QoS 3");
+            reader.malformed("subscription with QoS 3 is invalid");
         } else if ((options & reserved) != 0) {
             reader.malformed("reserved subscription options are set"); // [MQTT-3.8.3-5]
         } else if ((options & 0x30) == 0x30) {
-            reader.fail(ReasonCode.PROTOCOL_ERROR, "retain handling 3");
+            reader.fail(ReasonCode.PROTOCOL_ERROR, "retain handling 3 is invalid");
         }
         return options;
     }
@@ -273,7 +276,7 @@ public final class PacketDecoder {
 
     private Decoded auth(ProtocolVersion version) {
         if (!version.isV5()) {
-            reader.malformed("packet type 15");
+            reader.malformed("packet type 15 is reserved in MQTT 3.1.1");
         }
         ReasonCode reason = reader.remaining() == 0 ? ReasonCode.SUCCESS : reason(PacketType.AUTH);
         return reader.finish(new Auth(reason, trailingProperties(PacketType.AUTH)));
@@ -292,7 +295,7 @@ public final class PacketDecoder {
         int value = reader.readByte();
         ReasonCode reason = ReasonCode.of(value);
         if (reason == null || !reason.isAllowedIn(type)) {
-            reader.fail(ReasonCode.PROTOCOL_ERROR, type + " with reason code " + value);
+            reader.fail(ReasonCode.PROTOCOL_ERROR, type + " with invalid reason code " + value);
             return ReasonCode.UNSPECIFIED_ERROR;
         }
         return reason;

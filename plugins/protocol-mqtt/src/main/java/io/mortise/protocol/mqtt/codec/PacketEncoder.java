@@ -8,8 +8,8 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.List;
 
 /**
- * Appends packets to a buffer. Callers vouch for the values: texts fit 65535 bytes of UTF-8, packet
- * identifiers are 1 to 65535, packets stay below 256 MiB.
+ * Encodes packets into a buffer. Callers must ensure that strings are at most 65535 bytes of UTF-8,
+ * packet identifiers are 1 to 65535, and packets are smaller than 256 MiB.
  */
 public final class PacketEncoder {
     private PacketEncoder() {}
@@ -33,7 +33,7 @@ public final class PacketEncoder {
     }
 
     /**
-     * Bytes of a PUBLISH with these parts, as {@link #publishHead} and the payload make it.
+     * Returns the total size in bytes of a PUBLISH with parts of the given lengths.
      *
      * @param propertiesLength ignored in 3.1.1
      */
@@ -49,9 +49,9 @@ public final class PacketEncoder {
     }
 
     /**
-     * Appends the beginning of a PUBLISH, to the length of its topic. To follow are the topic, with
-     * QoS 1 and 2 the packet identifier as two bytes, in 5.0 the properties with their length
-     * ({@link #propertyLength}), and the payload.
+     * Appends the beginning of a PUBLISH, up to and including the topic length. The caller must
+     * then append the topic, the two-byte packet identifier (QoS 1 and 2 only), the properties with
+     * their length (5.0 only, see {@link #propertyLength}), and the payload.
      *
      * @param flags the low four bits of the first byte: DUP, QoS, RETAIN
      */

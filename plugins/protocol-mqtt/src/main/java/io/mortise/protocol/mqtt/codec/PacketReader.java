@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the fields of one frame. The first failure sticks: from then on every read returns zero or
- * nothing and moves no further, so callers check once at the end and in their loops.
+ * Reads the fields of one frame. After the first failure, every read returns zero or an empty value
+ * without advancing, so callers need to check for failure only in loops and at the end.
  */
 final class PacketReader {
     private static final byte[] NO_BYTES = {};
@@ -30,7 +30,7 @@ final class PacketReader {
         failure = null;
     }
 
-    /** The version in which a failure is answered. */
+    /** Sets the protocol version in which a failure is reported to the client. */
     void version(ProtocolVersion spoken) {
         version = spoken;
     }
@@ -55,7 +55,7 @@ final class PacketReader {
         return failure != null;
     }
 
-    /** The failure, or the packet if there is none and all bytes were read. */
+    /** Returns the packet if all bytes were read without error, and otherwise the failure. */
     Decoded finish(Packet packet) {
         if (failure == null && position != end) {
             fail(ReasonCode.MALFORMED_PACKET, (end - position) + " bytes after the packet's end");
@@ -63,7 +63,7 @@ final class PacketReader {
         return failure == null ? packet : failure;
     }
 
-    /** Like {@link #finish} where what was not read is the packet's payload. */
+    /** Like {@link #finish}, but treats the unread bytes as the packet's payload. */
     Decoded skipRest(Packet packet) {
         position = end;
         return finish(packet);
@@ -100,11 +100,11 @@ final class PacketReader {
         return in.getUnsignedInt(position - 4);
     }
 
-    /** A packet identifier, which is never 0 [MQTT-2.2.1-3]. */
+    /** Reads a packet identifier, which must not be 0 [MQTT-2.2.1-3]. */
     int readPacketId() {
         int packetId = readShort();
         if (packetId == 0) {
-            fail(ReasonCode.PROTOCOL_ERROR, "packet identifier 0");
+            fail(ReasonCode.PROTOCOL_ERROR, "packet identifier 0 is invalid");
         }
         return packetId;
     }
@@ -125,7 +125,7 @@ final class PacketReader {
         return 0;
     }
 
-    /** Moves over a range that carries its length, and returns the length. */
+    /** Skips a length-prefixed field and returns its length. */
     int skipBinary() {
         int length = readShort();
         if (!has(length)) {
@@ -135,16 +135,17 @@ final class PacketReader {
         return length;
     }
 
-    /** Like {@link #skipBinary} for a UTF-8 Encoded String, validated. */
+    /** Validates and skips a UTF-8 Encoded String, and returns its length. */
     int skipText() {
         int length = skipBinary();
         if (length > 0 && !Utf8.isValid(in, position - length, length)) {
-            malformed("text is not UTF-8, or holds U+0000"); // [MQTT-1.5.4-1], [MQTT-1.5.4-2]
+            malformed("string is not valid UTF-8 or contains U+0000"); // [MQTT-1.5.4-1],
+            // [MQTT-1.5.4-2]
         }
         return length;
     }
 
-    /** Like {@link #skipBinary} for a Topic Name; returns its hash. */
+    /** Validates and skips a Topic Name, and returns its hash. */
     long skipTopic() {
         int length = skipBinary();
         long hash = TopicSyntax.checkName(in, position - length, length);
@@ -159,7 +160,7 @@ final class PacketReader {
         return failed() ? "" : in.toString(position - length, length, StandardCharsets.UTF_8);
     }
 
-    /** A Topic Name that is not empty. */
+    /** Reads a Topic Name, which must not be empty. */
     String readTopic() {
         int start = position;
         skipTopic();
@@ -176,10 +177,10 @@ final class PacketReader {
     }
 
     /**
-     * Reads a Property Length and checks the properties behind it.
+     * Reads a Property Length and validates the properties that follow it.
      *
      * @param place a packet type's bit or {@link Property.Place#WILL}
-     * @param into set to the range read, a view of this frame
+     * @param into set to a view of the properties within this frame
      */
     void readProperties(int place, Properties into) {
         int length = readVariable();
@@ -202,7 +203,7 @@ final class PacketReader {
         into.wrap(in, start, length, mask);
     }
 
-    /** Properties on bytes of their own. */
+    /** Reads and validates properties, and returns a copy that is independent of the frame. */
     Properties readProperties(int place) {
         if (failed()) {
             return Properties.EMPTY;
@@ -223,11 +224,11 @@ final class PacketReader {
             return mask;
         }
         if (!property.isAllowedIn(place)) {
-            fail(ReasonCode.PROTOCOL_ERROR, property + " does not belong here");
+            fail(ReasonCode.PROTOCOL_ERROR, property + " is not allowed in this packet");
             return mask;
         }
         if ((mask & property.bit()) != 0 && !property.isRepeatableIn(place)) {
-            fail(ReasonCode.PROTOCOL_ERROR, property + " is there twice");
+            fail(ReasonCode.PROTOCOL_ERROR, property + " appears more than once");
             return mask;
         }
         checkValue(property);
@@ -269,9 +270,9 @@ final class PacketReader {
     private void failTopic(int length) {
         if (Utf8.isValid(in, position - length, length)) {
             // [MQTT-3.3.2-2], [MQTT-3.3.2-14]
-            fail(ReasonCode.TOPIC_NAME_INVALID, "topic name holds a wildcard");
+            fail(ReasonCode.TOPIC_NAME_INVALID, "topic name contains a wildcard");
         } else {
-            malformed("topic name is not UTF-8, or holds U+0000");
+            malformed("topic name is not valid UTF-8 or contains U+0000");
         }
     }
 

@@ -38,7 +38,9 @@ public enum PacketType {
         this.flags = flags;
     }
 
-    /** The type for the upper four bits of a first byte, or null for the reserved 0. */
+    /**
+     * Returns the type in the upper four bits of a first byte, or null for the reserved value 0.
+     */
     static @Nullable PacketType of(int firstByte) {
         return BY_CODE[(firstByte >> 4) & 0x0F];
     }

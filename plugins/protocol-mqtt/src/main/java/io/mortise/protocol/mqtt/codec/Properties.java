@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The properties of one packet as the validated bytes they came in; values are decoded when asked
- * for. Those of a reused packet are valid as long as it is, {@link #copy} outlives it.
+ * The properties of one packet, kept as validated bytes and decoded on demand. The properties of a
+ * reused packet are valid only as long as the packet; use {@link #copy} to keep them.
  */
 public final class Properties {
     /** No properties. */
     public static final Properties EMPTY = new Properties();
 
-    /** The Session Expiry Interval that never ends (MQTT 5.0, 3.1.2.11.2). */
+    /** The Session Expiry Interval of a session that never expires (MQTT 5.0, 3.1.2.11.2). */
     public static final long NEVER = 0xFFFFFFFFL;
 
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
@@ -27,7 +27,7 @@ public final class Properties {
 
     Properties() {}
 
-    /** Starts a set of properties to be sent. */
+    /** Returns a builder for properties to send. */
     public static Builder builder() {
         return new Builder();
     }
@@ -47,22 +47,22 @@ public final class Properties {
         return mask;
     }
 
-    /** Bytes on the wire, without the length before them. */
+    /** Returns the encoded size in bytes, excluding the Property Length. */
     public int length() {
         return length;
     }
 
-    /** Whether there is none. */
+    /** Returns true if there are no properties. */
     public boolean isEmpty() {
         return length == 0;
     }
 
-    /** Whether the property is there. */
+    /** Returns true if the property is present. */
     public boolean has(Property property) {
         return (mask & property.bit()) != 0;
     }
 
-    /** Value of a numeric property, the first if it is repeated, or {@code absent}. */
+    /** Returns the first value of a numeric property, or {@code absent} if it is not present. */
     public long number(Property property, long absent) {
         if (!has(property)) {
             return absent;
@@ -70,22 +70,22 @@ public final class Properties {
         return seek(property).number();
     }
 
-    /** Value of a text property, or null. */
+    /** Returns the value of a string property, or null if it is not present. */
     public @Nullable String text(Property property) {
         return has(property) ? seek(property).text() : null;
     }
 
-    /** Value of a binary property, a copy, or null. */
+    /** Returns a copy of the value of a binary property, or null if it is not present. */
     public byte @Nullable [] binary(Property property) {
         return has(property) ? seek(property).binary() : null;
     }
 
-    /** Walks all properties in the order of the wire. */
+    /** Returns a cursor over all properties, in wire order. */
     public PropertyCursor cursor() {
         return new PropertyCursor(bytes, index, index + length);
     }
 
-    /** The same on bytes of its own. */
+    /** Returns a copy that is independent of the underlying buffer. */
     public Properties copy() {
         if (length == 0) {
             return EMPTY;
@@ -97,7 +97,7 @@ public final class Properties {
         return copy;
     }
 
-    /** Appends the bytes, without the length before them. */
+    /** Appends the encoded properties, without the Property Length. */
     void writeTo(ByteBuf out) {
         out.writeBytes(bytes, index, length);
     }
@@ -128,8 +128,8 @@ public final class Properties {
     }
 
     /**
-     * Collects properties to be sent, in order, on the heap. Texts must fit 65535 bytes of UTF-8;
-     * whether the packet may hold the property is the caller's business.
+     * Builds properties to send, in insertion order, on the heap. Strings must be at most 65535
+     * bytes of UTF-8. The caller must ensure that each property is allowed in its packet.
      */
     public static final class Builder {
         private final ByteBuf out = Unpooled.buffer(32);
@@ -137,19 +137,19 @@ public final class Properties {
 
         private Builder() {}
 
-        /** Adds a property of a numeric form. */
+        /** Adds a numeric property. */
         public Builder number(Property property, long value) {
             mask |= property.bit();
             PropertyEncoder.number(out, property, value);
             return this;
         }
 
-        /** Adds a property with a text. */
+        /** Adds a string property. */
         public Builder text(Property property, String value) {
             return binary(property, utf8(value));
         }
 
-        /** Adds a property with bytes. */
+        /** Adds a binary property. */
         public Builder binary(Property property, byte[] value) {
             mask |= property.bit();
             PropertyEncoder.bytes(out, property, value);
@@ -163,7 +163,7 @@ public final class Properties {
             return this;
         }
 
-        /** The properties collected; the builder is spent. */
+        /** Returns the properties. The builder must not be used afterwards. */
         public Properties build() {
             Properties properties = new Properties();
             properties.wrap(out, 0, out.writerIndex(), mask);
@@ -173,7 +173,8 @@ public final class Properties {
         private static byte[] utf8(String text) {
             byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
             if (utf8.length > 0xFFFF) {
-                throw new IllegalArgumentException("text of " + utf8.length + " bytes");
+                throw new IllegalArgumentException(
+                        "string of " + utf8.length + " bytes exceeds the maximum of 65535");
             }
             return utf8;
         }

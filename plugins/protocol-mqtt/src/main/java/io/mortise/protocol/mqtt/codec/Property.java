@@ -67,7 +67,7 @@ public enum Property {
         this.places = places;
     }
 
-    /** The property with this identifier, or null. */
+    /** Returns the property with this identifier, or null if there is none. */
     static @Nullable Property of(int identifier) {
         return identifier >= 0 && identifier < BY_IDENTIFIER.length
                 ? BY_IDENTIFIER[identifier]
@@ -88,17 +88,20 @@ public enum Property {
         return 1L << identifier;
     }
 
-    /** Whether the property may stand in the place, a {@link Place} bit or a packet type's bit. */
+    /** Returns true if the property is allowed in the place: a {@link Place} or packet type bit. */
     boolean isAllowedIn(int place) {
         return (places & place) != 0;
     }
 
-    /** User Property everywhere, Subscription Identifier in a PUBLISH (MQTT 5.0, 3.3.2.3.8). */
+    /**
+     * Returns true if the property may be repeated: a User Property anywhere, and a Subscription
+     * Identifier in a PUBLISH (MQTT 5.0, 3.3.2.3.8).
+     */
     boolean isRepeatableIn(int place) {
         return this == USER_PROPERTY || this == SUBSCRIPTION_IDENTIFIER && place == PUBLISH.bit();
     }
 
-    /** How a value is written. */
+    /** The wire encoding of a property's value. */
     enum Form {
         /** One byte, 0 or 1. */
         FLAG,
@@ -113,11 +116,11 @@ public enum Property {
         /** UTF-8 with a two-byte length and no wildcard characters. */
         TOPIC,
         BINARY,
-        /** Two texts. */
+        /** A UTF-8 string pair. */
         PAIR
     }
 
-    /** Masks of places; the will is the only place that is no packet. */
+    /** Bit masks of the places where properties appear. Each is a packet type, except the will. */
     static final class Place {
         static final int WILL = 1;
         static final int ANSWERS =

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Walks validated properties; the ranges it tells are indexes into {@link #bytes()}. */
+/** Iterates over validated properties. All indexes refer to {@link #bytes()}. */
 public final class PropertyCursor {
     private final ByteBuf bytes;
     private final int end;
@@ -24,7 +24,7 @@ public final class PropertyCursor {
         this.end = end;
     }
 
-    /** Moves to the next property; false at the end. */
+    /** Moves to the next property. Returns false if there is none. */
     public boolean next() {
         if (position >= end) {
             return false;
@@ -42,7 +42,7 @@ public final class PropertyCursor {
         return true;
     }
 
-    /** The property stood on. */
+    /** Returns the current property. */
     public Property property() {
         return property;
     }
@@ -52,32 +52,32 @@ public final class PropertyCursor {
         return bytes;
     }
 
-    /** Where the name of a User Property begins. */
+    /** Returns the index of a User Property's name. */
     public int nameIndex() {
         return nameIndex;
     }
 
-    /** Bytes of the name of a User Property. */
+    /** Returns the length in bytes of a User Property's name. */
     public int nameLength() {
         return nameLength;
     }
 
-    /** Where the value begins, after its length if it has one. */
+    /** Returns the index of the value, after its length prefix if it has one. */
     public int valueIndex() {
         return valueIndex;
     }
 
-    /** Bytes of the value. */
+    /** Returns the length of the value in bytes. */
     public int valueLength() {
         return valueLength;
     }
 
-    /** Name of a User Property. */
+    /** Returns the name of a User Property. */
     public String name() {
         return bytes.toString(nameIndex, nameLength, StandardCharsets.UTF_8);
     }
 
-    /** Value of a property with text. */
+    /** Returns the value of a string property. */
     public String text() {
         return bytes.toString(valueIndex, valueLength, StandardCharsets.UTF_8);
     }
@@ -89,14 +89,14 @@ public final class PropertyCursor {
         return copy;
     }
 
-    /** Value of a numeric property. */
+    /** Returns the value of a numeric property. */
     public long number() {
         return switch (property.form()) {
             case FLAG -> bytes.getByte(valueIndex);
             case TWO_BYTES, TWO_BYTES_NOT_ZERO -> bytes.getUnsignedShort(valueIndex);
             case FOUR_BYTES, FOUR_BYTES_NOT_ZERO -> bytes.getUnsignedInt(valueIndex);
             case VARIABLE -> VariableByteInteger.valueAt(bytes, valueIndex);
-            default -> throw new IllegalStateException(property + " is no number");
+            default -> throw new IllegalStateException(property + " is not a numeric property");
         };
     }
 

@@ -5,13 +5,13 @@ package io.mortise.protocol.mqtt.codec;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Appends single properties to a buffer. Callers vouch that lengths fit two bytes and that texts
- * are UTF-8 without U+0000.
+ * Appends single properties to a buffer. Callers must ensure that lengths fit in two bytes and that
+ * strings are valid UTF-8 without U+0000.
  */
 public final class PropertyEncoder {
     private PropertyEncoder() {}
 
-    /** Appends a property of a numeric form. */
+    /** Appends a numeric property. */
     public static void number(ByteBuf out, Property property, long value) {
         out.writeByte(property.identifier());
         switch (property.form()) {
@@ -19,11 +19,11 @@ public final class PropertyEncoder {
             case TWO_BYTES, TWO_BYTES_NOT_ZERO -> out.writeShort((int) value);
             case FOUR_BYTES, FOUR_BYTES_NOT_ZERO -> out.writeInt((int) value);
             case VARIABLE -> VariableByteInteger.write(out, (int) value);
-            default -> throw new IllegalArgumentException(property + " is no number");
+            default -> throw new IllegalArgumentException(property + " is not a numeric property");
         }
     }
 
-    /** Appends a property with text or bytes. */
+    /** Appends a string or binary property. */
     public static void bytes(ByteBuf out, Property property, byte[] value) {
         out.writeByte(property.identifier());
         prefixed(out, value);
@@ -36,7 +36,7 @@ public final class PropertyEncoder {
         prefixed(out, value);
     }
 
-    /** Bytes that a Subscription Identifier takes. */
+    /** Returns the encoded size in bytes of a Subscription Identifier property. */
     public static int subscriptionIdentifierLength(int identifier) {
         return 1 + VariableByteInteger.size(identifier);
     }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.mqtt.codec;
 
-/** The two protocol levels spoken here. */
+/** The supported MQTT versions. */
 public enum ProtocolVersion {
     /** MQTT 3.1.1, protocol level 4. */
     V3_1_1(4),
@@ -20,7 +20,7 @@ public enum ProtocolVersion {
         return level;
     }
 
-    /** Whether packets carry properties and reason codes. */
+    /** Returns true for MQTT 5.0, whose packets carry properties and reason codes. */
     public boolean isV5() {
         return this == V5;
     }

@@ -8,9 +8,9 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
 /**
- * PUBLISH (MQTT 5.0, 3.3), read in place: topic, properties and payload are ranges of {@link
- * #frame()}. The decoder reuses one instance, valid until its next frame and as long as the buffer
- * it was read from.
+ * PUBLISH (MQTT 5.0, 3.3), decoded without copying: the topic, properties and payload are ranges of
+ * {@link #frame()}. The decoder reuses one instance, which is valid until the next frame is decoded
+ * or the source buffer is released.
  */
 public final class Publish implements Packet {
     private final Properties properties = new Properties();
@@ -23,11 +23,11 @@ public final class Publish implements Packet {
     private int payloadIndex;
     private int payloadLength;
 
-    /** For the decoder. */
+    /** Creates the decoder's reusable instance. */
     Publish() {}
 
     /**
-     * A packet to be sent, over a new heap buffer.
+     * Creates a packet to send, backed by a new heap buffer.
      *
      * @param packetId 0 if and only if {@code qos} is 0
      */
@@ -75,12 +75,12 @@ public final class Publish implements Packet {
         payloadLength = length;
     }
 
-    /** The bytes that the ranges refer to; borrowed. */
+    /** Returns the buffer that the indexes refer to; borrowed. */
     public ByteBuf frame() {
         return frame;
     }
 
-    /** 0 to 2. */
+    /** Returns the QoS, 0 to 2. */
     public int qos() {
         return flags >> 1 & 3;
     }
@@ -95,42 +95,42 @@ public final class Publish implements Packet {
         return (flags & 8) != 0;
     }
 
-    /** Where the topic name begins in {@link #frame()}. */
+    /** Returns the index of the topic name in {@link #frame()}. */
     public int topicIndex() {
         return topicIndex;
     }
 
-    /** Bytes of the topic name; 0 only together with a Topic Alias. */
+    /** Returns the length of the topic name in bytes; 0 only if there is a Topic Alias. */
     public int topicLength() {
         return topicLength;
     }
 
-    /** A hash of the topic's bytes, the same for the same bytes. */
+    /** Returns a hash of the topic's bytes. */
     public int topicHash() {
         return topicHash;
     }
 
-    /** The topic as text; makes a string at each call. */
+    /** Returns the topic name. Allocates a string on each call. */
     public String topic() {
         return frame.toString(topicIndex, topicLength, StandardCharsets.UTF_8);
     }
 
-    /** 1 to 65535, or 0 with QoS 0. */
+    /** Returns the packet identifier: 1 to 65535, or 0 at QoS 0. */
     public int packetId() {
         return packetId;
     }
 
-    /** Validated, decoded on demand; empty in 3.1.1. */
+    /** Returns the validated properties, which are decoded on demand; empty in 3.1.1. */
     public Properties properties() {
         return properties;
     }
 
-    /** Where the payload begins in {@link #frame()}. */
+    /** Returns the index of the payload in {@link #frame()}. */
     public int payloadIndex() {
         return payloadIndex;
     }
 
-    /** Bytes of the payload. */
+    /** Returns the length of the payload in bytes. */
     public int payloadLength() {
         return payloadLength;
     }

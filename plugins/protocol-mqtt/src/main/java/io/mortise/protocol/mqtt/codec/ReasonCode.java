@@ -65,12 +65,12 @@ public enum ReasonCode {
         this.value = value;
     }
 
-    /** The code with this value (0 to 255), or null if the specification has none. */
+    /** Returns the code with this value (0 to 255), or null if the specification defines none. */
     public static @Nullable ReasonCode of(int value) {
         return BY_VALUE[value];
     }
 
-    /** The granted code of a QoS. */
+    /** Returns the SUBACK code that grants a QoS. */
     public static ReasonCode granted(int qos) {
         return switch (qos) {
             case 0 -> SUCCESS;
@@ -84,12 +84,12 @@ public enum ReasonCode {
         return value;
     }
 
-    /** Whether the code reports a failure, that is 0x80 or more. */
+    /** Returns true if the code reports a failure (0x80 or higher). */
     public boolean isError() {
         return value >= 0x80;
     }
 
-    /** Whether a packet of this type may carry the code. */
+    /** Returns true if a packet of this type may carry the code. */
     boolean isAllowedIn(PacketType type) {
         return switch (type) {
             case CONNACK -> this == SUCCESS || isConnectRefusal();

@@ -10,7 +10,7 @@ package io.mortise.protocol.mqtt.codec;
  */
 public record Subscription(String filter, int options) {
 
-    /** Options byte of these settings; {@code retainHandling} 0 to 2. */
+    /** Returns the options byte for these settings. {@code retainHandling} is 0 to 2. */
     public static int options(
             int qos, boolean noLocal, boolean retainAsPublished, int retainHandling) {
         return qos | (noLocal ? 4 : 0) | (retainAsPublished ? 8 : 0) | retainHandling << 4;
@@ -21,17 +21,20 @@ public record Subscription(String filter, int options) {
         return options & 3;
     }
 
-    /** Not to be sent what the same client published. */
+    /** Returns true if the client must not receive its own publishes (No Local). */
     public boolean isNoLocal() {
         return (options & 4) != 0;
     }
 
-    /** Forward the RETAIN flag as it was published. */
+    /** Returns true if the RETAIN flag is forwarded as it was published. */
     public boolean isRetainAsPublished() {
         return (options & 8) != 0;
     }
 
-    /** 0: send retained messages; 1: only for a new subscription; 2: never. */
+    /**
+     * Returns the Retain Handling: 0 always sends retained messages, 1 sends them only for a new
+     * subscription, and 2 never sends them.
+     */
     public int retainHandling() {
         return options >> 4 & 3;
     }

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 
 /** Rules of Topic Names and Topic Filters (MQTT 5.0, 4.7). */
 public final class TopicSyntax {
-    /** {@link #checkName} found text that is no topic name. */
+    /** The result of {@link #checkName} for an invalid topic name. */
     static final long INVALID = -1;
 
     private static final long PLUS = Utf8.repeat('+');
@@ -16,7 +16,8 @@ public final class TopicSyntax {
     private TopicSyntax() {}
 
     /**
-     * Checks a Topic Name in one pass: UTF-8, no U+0000, no wildcard. The empty name passes.
+     * Validates a Topic Name in one pass: UTF-8 without U+0000 or wildcards. An empty name is
+     * accepted.
      *
      * @return a 32-bit hash of the bytes, or {@link #INVALID}
      */
@@ -41,9 +42,9 @@ public final class TopicSyntax {
     }
 
     /**
-     * Whether the text is a Topic Name that may be published to.
+     * Returns true if the string is a valid Topic Name to publish to.
      *
-     * @param name text without unpaired surrogates
+     * @param name a string without unpaired surrogates
      */
     public static boolean isName(String name) {
         return !name.isEmpty()
@@ -52,7 +53,10 @@ public final class TopicSyntax {
                 && name.indexOf('\0') < 0;
     }
 
-    /** Whether wildcards stand alone in their level and {@code #} in the last (4.7.1). */
+    /**
+     * Returns true if the filter is not empty, each wildcard occupies a whole level, and {@code #}
+     * appears only in the last level (MQTT 5.0, 4.7.1).
+     */
     public static boolean isFilter(String filter) {
         int length = filter.length();
         for (int i = 0; i < length; i++) {
@@ -69,7 +73,10 @@ public final class TopicSyntax {
         return length > 0;
     }
 
-    /** Whether the filter asks for a Shared Subscription (4.8.2), well formed or not. */
+    /**
+     * Returns true if the filter has the Shared Subscription prefix (4.8.2), even if it is
+     * malformed.
+     */
     public static boolean isShared(String filter) {
         return filter.startsWith(SHARE);
     }

@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Checks of UTF-8 Encoded Strings (MQTT 5.0, 1.5.4): well formed, no surrogates, no U+0000. Eight
- * ASCII bytes are checked at a time.
+ * Validates UTF-8 Encoded Strings (MQTT 5.0, 1.5.4): well formed, without surrogates or U+0000.
+ * ASCII is checked eight bytes at a time.
  */
 public final class Utf8 {
     static final long HIGH_BITS = 0x8080808080808080L;
@@ -15,7 +15,7 @@ public final class Utf8 {
 
     private Utf8() {}
 
-    /** Whether an MQTT string may hold these bytes. */
+    /** Returns true if the bytes are a valid MQTT string. */
     public static boolean isValid(byte[] bytes) {
         for (byte b : bytes) {
             if (b <= 0) {
@@ -46,12 +46,12 @@ public final class Utf8 {
         return true;
     }
 
-    /** Bits are set where a byte of the word is zero; exact as to whether there is one. */
+    /** Returns a nonzero value if and only if the word contains a zero byte. */
     static long zeroBytes(long word) {
         return (word - LOW_BITS) & ~word & HIGH_BITS;
     }
 
-    /** The byte repeated eight times. */
+    /** Returns a word in which the byte is repeated eight times. */
     static long repeat(int value) {
         return LOW_BITS * value;
     }
@@ -60,7 +60,7 @@ public final class Utf8 {
         return ((word & HIGH_BITS) | zeroBytes(word)) == 0;
     }
 
-    /** Length of the multi-byte sequence at the position, 0 if it is none. */
+    /** Returns the length of the multi-byte sequence at the position, or 0 if it is invalid. */
     private static int sequenceLength(ByteBuf bytes, int at, int end) {
         int first = bytes.getByte(at) & 0xFF;
         if (first < 0xC2 || first > 0xF4) {

@@ -4,13 +4,16 @@ package io.mortise.protocol.mqtt.codec;
 
 import io.netty.buffer.ByteBuf;
 
-/** Variable Byte Integers (MQTT 5.0, 1.5.5): seven bits a byte, low ones first, four at most. */
+/**
+ * Variable Byte Integers (MQTT 5.0, 1.5.5): seven bits per byte, least significant first, in at
+ * most four bytes.
+ */
 final class VariableByteInteger {
     static final int MAX = 268_435_455;
 
     private VariableByteInteger() {}
 
-    /** Bytes needed for the value, 1 to 4. */
+    /** Returns the encoded size of a value, 1 to 4 bytes. */
     static int size(int value) {
         return value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x200000 ? 3 : 4;
     }
@@ -24,7 +27,7 @@ final class VariableByteInteger {
         out.writeByte(rest);
     }
 
-    /** Size of a validated integer. */
+    /** Returns the size in bytes of an already validated integer. */
     static int sizeAt(ByteBuf bytes, int index) {
         int size = 1;
         while (bytes.getByte(index + size - 1) < 0) {
@@ -33,7 +36,7 @@ final class VariableByteInteger {
         return size;
     }
 
-    /** Value of a validated integer. */
+    /** Returns the value of an already validated integer. */
     static int valueAt(ByteBuf bytes, int index) {
         int value = 0;
         for (int i = 0; ; i++) {

@@ -7,7 +7,7 @@ package io.mortise.protocol.mqtt.codec;
  *
  * @param topic a valid Topic Name
  * @param qos 0 to 2
- * @param payload as sent; not copied, not to be changed
- * @param properties Will Properties, empty in 3.1.1
+ * @param payload the payload as sent; not copied and must not be modified
+ * @param properties the Will Properties; empty in 3.1.1
  */
 public record Will(String topic, int qos, boolean retain, byte[] payload, Properties properties) {}

@@ -1,16 +1,16 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * MQTT 3.1.1 and 5.0 on the wire: bytes to packets and back, and nothing else.
+ * Encodes and decodes MQTT 3.1.1 and 5.0 packets.
  *
- * <p>Malformed input is a value ({@link io.mortise.protocol.mqtt.codec.Malformed}), never an
- * exception. A decoded PUBLISH keeps offsets into the received bytes; whoever needs it longer than
- * the call copies or retains.
+ * <p>Malformed input is returned as a value ({@link io.mortise.protocol.mqtt.codec.Malformed}),
+ * never thrown as an exception. A decoded PUBLISH refers to the received bytes; a caller that needs
+ * it after the call must copy it or retain the buffer.
  *
- * <p>netty-codec-mqtt is not used here: it makes a string per topic and objects per header for each
- * PUBLISH, and lets malformed input through (reserved flags, foreign and duplicate properties,
- * UTF-8 rules); a validating handler behind it would check too late. Tests use it as an oracle, and
- * generated packets pass through both.
+ * <p>netty-codec-mqtt is not used, because it allocates a topic string and header objects for each
+ * PUBLISH and accepts malformed input (reserved flags, misplaced and duplicate properties, invalid
+ * UTF-8) that a later handler could no longer detect. Tests use it as an oracle by passing
+ * generated packets through both codecs.
  */
 @NullMarked
 package io.mortise.protocol.mqtt.codec;

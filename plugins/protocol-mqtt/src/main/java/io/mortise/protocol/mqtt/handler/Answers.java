@@ -15,8 +15,8 @@ import io.mortise.spi.broker.Session.ReleaseCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callbacks that answer publishes, used again and again so that a publish makes no garbage here. On
- * one loop.
+ * A pool of callbacks that acknowledge publishes, reused to avoid an allocation per publish.
+ * Confined to one event loop.
  */
 final class Answers {
     private static final int MAX_KEPT = 1024;
@@ -25,7 +25,7 @@ final class Answers {
     private int kept;
     private @Nullable PublishCallback unwanted;
 
-    /** A callback that sends a packet of that type. */
+    /** Returns a callback that sends an acknowledgement of the given type. */
     Answer take(ClientConnection connection, PacketType type, int packetId) {
         Answer answer = free;
         if (answer == null) {
@@ -41,7 +41,7 @@ final class Answers {
         return answer;
     }
 
-    /** For QoS 0, where nobody waits: a refusal is counted. */
+    /** Returns the callback for QoS 0 publishes, which sends nothing and only counts refusals. */
     PublishCallback unwanted(ClientConnection connection) {
         if (unwanted == null) {
             Counters counters = connection.loop().counters();
@@ -63,7 +63,7 @@ final class Answers {
         }
     }
 
-    /** Sends PUBACK, PUBREC, PUBREL or PUBCOMP when the broker is done. */
+    /** Sends a PUBACK, PUBREC, PUBREL or PUBCOMP when the broker has completed the operation. */
     static final class Answer extends AnswerQueue.Node implements PublishCallback, ReleaseCallback {
         private final Answers owner;
         private @Nullable Answer next;
@@ -125,7 +125,10 @@ final class Answers {
             }
         }
 
-        /** 3.1.1 has no negative answer: the connection ends (MQTT 3.1.1, [MQTT-3.3.5-2]). */
+        /**
+         * Reports a refused publish. MQTT 3.1.1 has no negative acknowledgement, so the connection
+         * is closed instead ([MQTT-3.3.5-2]).
+         */
         private void refuse(ClientConnection client, Refusal refusal) {
             client.loop().counters().refusedPublishes().add(1);
             if (client.version().isV5()) {

@@ -25,7 +25,9 @@ import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
-/** CONNECT (MQTT 5.0, 3.1): who is it, may it, which session. */
+/**
+ * Handles CONNECT (MQTT 5.0, 3.1): validates it, authenticates the client and opens its session.
+ */
 final class ConnectHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectHandler.class);
 
@@ -41,7 +43,9 @@ final class ConnectHandler {
 
     void onConnect(ClientConnection connection, Connect packet, MqttChannelHandler receiver) {
         if (connection.state() != ClientConnection.State.NEW) {
-            connection.fault(ReasonCode.PROTOCOL_ERROR, "second CONNECT"); // [MQTT-3.1.0-2]
+            connection.fault(
+                    ReasonCode.PROTOCOL_ERROR,
+                    "second CONNECT on the same connection"); // [MQTT-3.1.0-2]
             return;
         }
         Fault fault = ConnectRules.fault(packet);
@@ -71,7 +75,7 @@ final class ConnectHandler {
             @Nullable Admission admission,
             @Nullable Refusal refusal) {
         if (connection.state() == ClientConnection.State.CLOSED) {
-            return; // gone meanwhile
+            return; // The connection closed during authentication.
         }
         if (admission == null) {
             refuse(connection, refusal);
@@ -128,7 +132,8 @@ final class ConnectHandler {
 
     private static void refuse(ClientConnection connection, @Nullable Refusal refusal) {
         if (refusal == null) {
-            throw new IllegalStateException("neither an answer nor a refusal");
+            throw new IllegalStateException(
+                    "the connect callback received neither a result nor a refusal");
         }
         connection.refuse(connection.version(), ReasonMapping.connect(refusal), refusal.message());
     }

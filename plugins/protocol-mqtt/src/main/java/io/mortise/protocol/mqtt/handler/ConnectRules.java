@@ -10,11 +10,13 @@ import io.mortise.protocol.mqtt.session.MqttSettings;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a CONNECT may ask and what it gets. Pure. */
+/** Validates a CONNECT and negotiates the connection's limits. Has no side effects. */
 final class ConnectRules {
     private ConnectRules() {}
 
-    /** Why the CONNECT is refused before anyone is asked, or null. */
+    /**
+     * Returns the reason to refuse a CONNECT before authentication, or null if it is acceptable.
+     */
     static @Nullable Fault fault(Connect packet) {
         if (packet.properties().has(Property.AUTHENTICATION_METHOD)) {
             return new Fault(
@@ -35,7 +37,7 @@ final class ConnectRules {
         return null;
     }
 
-    /** The keep alive in force: a 5.0 client can be told of a shorter one. */
+    /** Returns the effective keep alive. Only a 5.0 client can be assigned a shorter one. */
     static int keepAliveSeconds(Connect packet, MqttSettings settings) {
         int wished = packet.keepAliveSeconds();
         int most = settings.maxKeepAliveSeconds();
@@ -47,13 +49,16 @@ final class ConnectRules {
         return Math.min(packet.sessionExpirySeconds(), settings.maxSessionExpirySeconds());
     }
 
-    /** Deliveries that may be under way at once. */
+    /** Returns the maximum number of unacknowledged deliveries to the client. */
     static int inflight(Connect packet, MqttSettings settings) {
         long wished = packet.properties().number(Property.RECEIVE_MAXIMUM, 65_535);
         return (int) Math.min(wished, settings.maxInflight());
     }
 
-    /** Properties of a good CONNACK; what is absent has the specification's default. */
+    /**
+     * Returns the properties of a successful CONNACK. Omitted ones have the specification's
+     * defaults.
+     */
     static Properties answer(Connect packet, String clientId, MqttSettings settings) {
         if (!packet.version().isV5()) {
             return Properties.EMPTY;

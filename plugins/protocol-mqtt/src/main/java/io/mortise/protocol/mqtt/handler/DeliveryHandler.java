@@ -14,7 +14,10 @@ import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Tracing;
 import io.netty.buffer.ByteBuf;
 
-/** PUBLISH to a client and what it answers (MQTT 5.0, 3.3 to 3.7, 4.3). On one loop. */
+/**
+ * Sends PUBLISH packets to clients and handles their acknowledgements (MQTT 5.0, 3.3 to 3.7, 4.3).
+ * Confined to one event loop.
+ */
 final class DeliveryHandler {
     private final DeliveryEncoder encoder;
     private final Answers answers = new Answers();
@@ -25,7 +28,7 @@ final class DeliveryHandler {
         encoder = new DeliveryEncoder(new OutboundProperties(counters.skippedHeaders()));
     }
 
-    /** False if the client cannot take it now. */
+    /** Writes a delivery. Returns false if the client cannot accept it now. */
     boolean deliver(ClientConnection connection, Delivery delivery) {
         Outbox outbox = connection.outbox();
         if (!connection.isConnected() || !outbox.isWritable()) {
@@ -57,7 +60,7 @@ final class DeliveryHandler {
         int deliveryId = packet.packetId();
         boolean done = packet.type() != PacketType.PUBREC || packet.reason().isError();
         if (done) {
-            connection.session().acknowledge(deliveryId); // 4.3.3: an error ends it too
+            connection.session().acknowledge(deliveryId); // An error also ends the flow (4.3.3).
         } else {
             connection
                     .session()
@@ -71,7 +74,10 @@ final class DeliveryHandler {
         }
     }
 
-    /** Larger than the client takes: as if it had been sent and answered [MQTT-3.1.2-25]. */
+    /**
+     * Discards a message that exceeds the client's Maximum Packet Size, treating it as sent and
+     * acknowledged [MQTT-3.1.2-25].
+     */
     private static void discard(ClientConnection connection, Delivery delivery) {
         connection.loop().counters().oversize().add(1);
         if (delivery.qos() == 0) {

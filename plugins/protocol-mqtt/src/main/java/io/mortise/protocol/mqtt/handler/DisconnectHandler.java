@@ -11,7 +11,7 @@ import io.mortise.spi.broker.Session;
 
 import org.jspecify.annotations.Nullable;
 
-/** DISCONNECT (MQTT 5.0, 3.14). */
+/** Handles DISCONNECT (MQTT 5.0, 3.14). */
 final class DisconnectHandler {
     private static final long UNCHANGED = -1;
 
@@ -35,7 +35,7 @@ final class DisconnectHandler {
         boolean normal = packet.reason() == ReasonCode.SUCCESS;
         connection.shut(
                 normal ? Session.End.NORMAL : Session.End.WITH_WILL,
-                "DISCONNECT came with " + packet.reason());
+                "the client sent DISCONNECT with " + packet.reason());
     }
 
     private static @Nullable Fault fault(Disconnect packet, long expiryBefore, long expiry) {
@@ -43,7 +43,9 @@ final class DisconnectHandler {
             return new Fault(ReasonCode.PROTOCOL_ERROR, "server reference from a client");
         }
         if (expiryBefore == 0 && expiry > 0) { // 3.14.2.2.2
-            return new Fault(ReasonCode.PROTOCOL_ERROR, "session expiry where CONNECT had none");
+            return new Fault(
+                    ReasonCode.PROTOCOL_ERROR,
+                    "DISCONNECT cannot set a session expiry if it was 0 in CONNECT");
         }
         return null;
     }

@@ -4,5 +4,5 @@ package io.mortise.protocol.mqtt.handler;
 
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 
-/** Why a well-formed packet cannot be answered, told to the client as reason and text. */
+/** The reason code and text with which a well-formed packet is rejected. */
 record Fault(ReasonCode reason, String text) {}

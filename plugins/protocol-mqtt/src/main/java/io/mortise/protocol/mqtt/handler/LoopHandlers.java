@@ -33,7 +33,7 @@ public final class LoopHandlers implements ServedLoops.Member {
         this.disconnect = new DisconnectHandler(settings);
     }
 
-    /** The loop they belong to. */
+    /** Returns the event loop that these handlers belong to. */
     @Override
     public ConnectionLoop loop() {
         return loop;

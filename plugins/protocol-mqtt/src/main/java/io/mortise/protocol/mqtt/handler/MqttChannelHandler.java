@@ -42,8 +42,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The one handler of a client's channel: cuts frames, hands packets to the request handlers, and is
- * the receiving end of the client's session.
+ * The only handler in a client's channel pipeline. Splits the input into frames, dispatches packets
+ * to the request handlers, and receives the deliveries of the client's session.
  */
 public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         implements Receiver, FrameAssembler.Frames, FrameReservation.Reader, ConnectedClient {
@@ -62,7 +62,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         this.frames = new FrameAssembler(memory);
     }
 
-    // The channel
+    // Channel events
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -75,13 +75,13 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
                 if (memory.isWaiting()) {
                     connection.pause(ClientConnection.MEMORY);
                 } else if (memory.isActive()) {
-                    connection.checkPressure(); // before the next packet takes over the reservation
+                    connection.checkPressure(); // before the next packet reuses the reservation
                 }
             }
         } finally {
             in.release();
             if (connection.state() == State.CLOSED) {
-                frames.release(); // nothing kept will be read
+                frames.release(); // The buffered bytes will never be read.
                 memory.release();
             }
         }
@@ -92,7 +92,10 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         checkPressure();
     }
 
-    /** A large packet counts against the budget until the broker has taken it. */
+    /**
+     * Applies backpressure. A large packet counts against the memory budget until the broker has
+     * accepted it.
+     */
     private void checkPressure() {
         connection.checkPressure();
         if (!isHeldBack()) {
@@ -127,7 +130,10 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {
             handlers.loop.counters().failures().add(1);
-            LOG.error("{} is closed after a failure", connection, cause);
+            LOG.error(
+                    "Closing the connection of {} after an unexpected exception",
+                    connection,
+                    cause);
         }
         connection.failed(cause);
         context.close();
@@ -146,11 +152,13 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         handlers.loop.countReceivedPacket();
         boolean isConnect = in.getByte(in.readerIndex()) == PacketType.CONNECT.firstByte();
         if (connection.state() == State.NEW && !isConnect) {
-            connection.fault(ReasonCode.PROTOCOL_ERROR, "no CONNECT"); // [MQTT-3.1.0-1]
+            connection.fault(
+                    ReasonCode.PROTOCOL_ERROR,
+                    "the first packet must be CONNECT"); // [MQTT-3.1.0-1]
             return;
         }
         Decoded decoded = handlers.loop.decoder().decode(in, length, connection.version());
-        if (decoded instanceof Publish publish) { // the busiest first: a switch looks types up
+        if (decoded instanceof Publish publish) { // Most frequent first; a type switch is slower.
             handlers.publish.onPublish(connection, publish);
         } else if (decoded instanceof Acknowledgement ack) {
             acknowledgement(ack);
@@ -196,7 +204,8 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             String text = "packet exceeds " + handlers.settings.maxPacketBytes() + " bytes";
             connection.fault(ReasonCode.PACKET_TOO_LARGE, text);
         } else {
-            connection.fault(ReasonCode.MALFORMED_PACKET, "remaining length has five bytes");
+            connection.fault(
+                    ReasonCode.MALFORMED_PACKET, "remaining length is longer than four bytes");
         }
     }
 
@@ -251,7 +260,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         }
     }
 
-    // The administration
+    // Administration
 
     @Override
     public Activity activity() {
@@ -267,9 +276,9 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, reason);
     }
 
-    // The session
+    // Session callbacks
 
-    /** CONNECT was answered: goes on with what came behind it. */
+    /** Resumes reading after the CONNACK, starting with the packets buffered after the CONNECT. */
     void connected() {
         connection.unpause(ClientConnection.CONNECTING);
         Channel channel = connection.connection().channel();
@@ -286,7 +295,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void flush() {
-        // The outbox is flushed once at the end of the loop's turn.
+        // The outbox is flushed once at the end of the event loop iteration.
     }
 
     @Override

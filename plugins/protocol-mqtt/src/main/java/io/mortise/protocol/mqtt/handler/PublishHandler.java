@@ -13,7 +13,10 @@ import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Tracing;
 
-/** PUBLISH from a client (MQTT 5.0, 3.3), and the answer once the broker has it. On one loop. */
+/**
+ * Handles PUBLISH from a client (MQTT 5.0, 3.3), and acknowledges it once the broker has stored it.
+ * Confined to one event loop.
+ */
 final class PublishHandler {
     private final MqttSettings settings;
     private final AddressCache addresses = new AddressCache();
@@ -34,7 +37,7 @@ final class PublishHandler {
         if (packet.qos() > 0 && isOneTooMany(connection)) {
             connection.fault(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
-                    "more than " + settings.receiveMaximum() + " publishes without an answer");
+                    "more than " + settings.receiveMaximum() + " unacknowledged publishes");
             return;
         }
         connection.loop().countPublish(packet.payloadLength());
@@ -67,7 +70,10 @@ final class PublishHandler {
         }
     }
 
-    /** In 3.1.1 the client knows of no maximum. */
+    /**
+     * Counts a publish and returns true if it exceeds the Receive Maximum. The limit is not
+     * enforced in 3.1.1, where the client cannot know it.
+     */
     private boolean isOneTooMany(ClientConnection connection) {
         int unanswered = connection.countUnanswered();
         return connection.version().isV5() && unanswered > settings.receiveMaximum();

@@ -9,7 +9,7 @@ import io.mortise.protocol.mqtt.codec.ReasonCode;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a client's PUBLISH may hold beyond being well formed. Pure. */
+/** Checks a well-formed PUBLISH for properties that a client may not send. Has no side effects. */
 final class PublishRules {
     private static final Fault ALIAS =
             new Fault(ReasonCode.TOPIC_ALIAS_INVALID, "topic aliases are not supported");

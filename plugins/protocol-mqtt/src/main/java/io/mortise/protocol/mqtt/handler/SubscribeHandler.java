@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** SUBSCRIBE (MQTT 5.0, 3.8). */
+/** Handles SUBSCRIBE (MQTT 5.0, 3.8). */
 final class SubscribeHandler {
 
     void onSubscribe(ClientConnection connection, Subscribe packet) {
@@ -28,7 +28,8 @@ final class SubscribeHandler {
         for (io.mortise.protocol.mqtt.codec.Subscription wish : packet.filters()) {
             if (wish.isNoLocal() && TopicSyntax.isShared(wish.filter())) { // [MQTT-3.8.3-4]
                 connection.disconnect(
-                        ReasonCode.PROTOCOL_ERROR, "No Local on a Shared Subscription");
+                        ReasonCode.PROTOCOL_ERROR,
+                        "No Local is not allowed on a Shared Subscription");
                 return;
             }
             if (SubscriptionMapping.fault(wish.filter()) == null) {
@@ -42,7 +43,10 @@ final class SubscribeHandler {
         connection.session().subscribe(asked, refusals -> answer(connection, packet, refusals));
     }
 
-    /** Puts the broker's answers between our own, in the order of the filters [MQTT-3.8.4-6]. */
+    /**
+     * Sends the SUBACK, merging the broker's results with the filters rejected here, in the order
+     * of the request [MQTT-3.8.4-6].
+     */
     private static void answer(
             ClientConnection connection, Subscribe packet, List<@Nullable Refusal> refusals) {
         if (!connection.isConnected()) {

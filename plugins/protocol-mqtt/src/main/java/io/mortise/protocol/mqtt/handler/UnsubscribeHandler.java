@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/** UNSUBSCRIBE (MQTT 5.0, 3.10). */
+/** Handles UNSUBSCRIBE (MQTT 5.0, 3.10). */
 final class UnsubscribeHandler {
 
     void onUnsubscribe(ClientConnection connection, Unsubscribe packet) {
@@ -45,7 +45,7 @@ final class UnsubscribeHandler {
         if (!connection.isConnected()) {
             return;
         }
-        if (refusal != null && !connection.version().isV5()) { // UNSUBACK says nothing there
+        if (refusal != null && !connection.version().isV5()) { // A 3.1.1 UNSUBACK cannot report it.
             connection.disconnect(ReasonMapping.disconnect(refusal), refusal.message());
             return;
         }
@@ -53,7 +53,7 @@ final class UnsubscribeHandler {
         int asked = 0;
         for (String filter : packet.filters()) {
             if (SubscriptionMapping.fault(filter) != null) {
-                reasons.add(ReasonCode.NO_SUBSCRIPTION_EXISTED); // could not be subscribed to
+                reasons.add(ReasonCode.NO_SUBSCRIPTION_EXISTED); // The filter is invalid.
             } else if (refusal != null) {
                 reasons.add(ReasonMapping.unsubscribe(refusal));
             } else {

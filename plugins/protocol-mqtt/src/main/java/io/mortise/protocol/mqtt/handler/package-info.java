@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Answers packets: one class for each kind of request, each checking, deciding, applying, replying.
+ * Handles packets, with one class per kind of request that validates it, applies it and responds.
  */
 @NullMarked
 package io.mortise.protocol.mqtt.handler;

@@ -11,8 +11,9 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses of the topics published to lately, so that a busy topic makes no garbage. A fixed
- * number of slots, one for each hash; a newer topic takes an older one's. On one event loop.
+ * Caches the addresses of recently used topics, so that publishing to a busy topic allocates no
+ * address. The cache has a fixed number of slots, selected by hash; on a collision the newer topic
+ * replaces the older one. Confined to one event loop.
  */
 public final class AddressCache {
     private static final int SLOTS = 1024;
@@ -20,7 +21,7 @@ public final class AddressCache {
     private final @Nullable Address[] addresses = new @Nullable Address[SLOTS];
     private final @Nullable ByteBuf[] names = new @Nullable ByteBuf[SLOTS];
 
-    /** The address of the packet's topic. */
+    /** Returns the address of the packet's topic. */
     public Address of(Publish packet) {
         int slot = packet.topicHash() & SLOTS - 1;
         Address known = addresses[slot];

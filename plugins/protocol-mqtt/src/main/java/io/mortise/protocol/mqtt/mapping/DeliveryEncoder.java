@@ -11,12 +11,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Deliveries as PUBLISH packets: {@link #measure}, then {@link #writeHead}, then the payload. The
- * properties that all receivers of a record share are encoded once for a whole fan-out. On one
- * event loop.
+ * Encodes deliveries as PUBLISH packets. Call {@link #measure}, then {@link #writeHead}, then
+ * append the payload. The properties that all receivers of a record share are encoded once per
+ * fan-out. Confined to one event loop.
  */
 public final class DeliveryEncoder {
-    /** The attachment that holds the shared properties of 5.0. */
+    /** The attachment slot that caches the shared MQTT 5.0 properties. */
     private static final int SHARED_PROPERTIES = 0;
 
     private final OutboundProperties properties;
@@ -28,7 +28,7 @@ public final class DeliveryEncoder {
         this.properties = properties;
     }
 
-    /** Bytes of the whole packet, payload included. */
+    /** Returns the size of the whole packet in bytes, including the payload. */
     public int measure(Delivery delivery, ProtocolVersion spoken) {
         version = spoken;
         shared = Unpooled.EMPTY_BUFFER;
@@ -48,7 +48,7 @@ public final class DeliveryEncoder {
                 delivery.payload().readableBytes());
     }
 
-    /** Appends all of the delivery measured last but its payload. */
+    /** Appends the most recently measured delivery, except for its payload. */
     public void writeHead(ByteBuf out, Delivery delivery) {
         byte[] topic = delivery.address().bytes();
         int qos = delivery.qos();

@@ -5,21 +5,21 @@ package io.mortise.protocol.mqtt.mapping;
 import io.mortise.spi.record.HeaderNames;
 
 /**
- * Names of User Properties as record headers. They are the same but where a name means something
- * else on the log: a property of its own ({@code content-type}) or a reserved name ({@code m.q}).
- * Those travel behind the prefix {@value #ESCAPE}.
+ * Maps User Property names to record header names and back. A name is unchanged unless it has
+ * another meaning in the log, as a dedicated property ({@code content-type}) or a reserved name
+ * ({@code m.q}). Such names are stored with the prefix {@value #ESCAPE}.
  */
 final class HeaderName {
     static final String ESCAPE = "user.";
 
     private HeaderName() {}
 
-    /** The header name of a User Property. */
+    /** Returns the header name for a User Property. */
     static String toHeader(String property) {
         return isTaken(property) ? ESCAPE + property : property;
     }
 
-    /** The User Property of a header that is no property of its own. */
+    /** Returns the User Property name for a header that has no dedicated property. */
     static String toProperty(String header) {
         return isEscaped(header) ? header.substring(ESCAPE.length()) : header;
     }
@@ -31,7 +31,10 @@ final class HeaderName {
         };
     }
 
-    /** Only what needs the prefix has it: other names that begin so are left alone. */
+    /**
+     * Returns true if the prefix was added by escaping. Other names with that prefix stay
+     * unchanged.
+     */
     private static boolean isEscaped(String name) {
         return name.startsWith(ESCAPE) && isTaken(name.substring(ESCAPE.length()));
     }

@@ -17,7 +17,7 @@ import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What clients publish, as messages for the log. */
+/** Converts client publishes and wills to broker messages. */
 public final class InboundMapping {
     private static final byte[] NO_BYTES = {};
     private static final long NEVER = -1;
@@ -25,9 +25,9 @@ public final class InboundMapping {
     private InboundMapping() {}
 
     /**
-     * The message of a PUBLISH.
+     * Converts a PUBLISH to a message.
      *
-     * @param address of the packet's topic
+     * @param address the address of the packet's topic
      * @return a message that holds a new reference to the packet's buffer
      */
     public static Message message(Publish packet, Address address) {
@@ -41,7 +41,7 @@ public final class InboundMapping {
                 properties.number(Property.MESSAGE_EXPIRY_INTERVAL, NEVER));
     }
 
-    /** The will of a CONNECT. */
+    /** Converts the will of a CONNECT. */
     public static Sessions.Will will(Will will) {
         Properties properties = will.properties();
         Message message =
@@ -55,7 +55,7 @@ public final class InboundMapping {
         return new Sessions.Will(message, properties.number(Property.WILL_DELAY_INTERVAL, 0));
     }
 
-    /** The properties that travel as headers, in the order they came. */
+    /** Returns the properties that are stored as record headers, in their original order. */
     static List<Header> headers(Properties properties) {
         if (properties.isEmpty()) {
             return List.of();
@@ -75,11 +75,11 @@ public final class InboundMapping {
             case CORRELATION_DATA -> add(headers, HeaderNames.CORRELATION_ID, cursor);
             case USER_PROPERTY -> add(headers, HeaderName.toHeader(cursor.name()), cursor);
             case PAYLOAD_FORMAT_INDICATOR -> {
-                if (cursor.number() == 1) { // 0 says no more than its absence (3.3.2.3.2)
+                if (cursor.number() == 1) { // 0 is the same as absent (3.3.2.3.2).
                     headers.add(new Header(HeaderNames.UTF8_PAYLOAD, NO_BYTES));
                 }
             }
-            default -> {} // told in the message itself, or not meant for receivers
+            default -> {} // Stored in the message itself, or not forwarded.
         }
     }
 

@@ -17,8 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Record headers as properties of 5.0. A header that MQTT cannot express (name or value are not
- * UTF-8, hold U+0000 or exceed 65535 bytes) stays on the log and is left out here, counted.
+ * Converts record headers to MQTT 5.0 properties. A header that MQTT cannot represent is skipped
+ * and counted, but stays in the log. That is the case if its name or value is not UTF-8, contains
+ * U+0000 or exceeds 65535 bytes.
  */
 public final class OutboundProperties {
     private static final int MAX_BYTES = 0xFFFF;
@@ -35,7 +36,7 @@ public final class OutboundProperties {
                 && !message.utf8Payload();
     }
 
-    /** The properties that do not depend on who receives, in a heap buffer. */
+    /** Encodes the properties that are the same for all receivers into a heap buffer. */
     ByteBuf encode(StoredMessage message) {
         ByteBuf out = Unpooled.buffer(128);
         if (message.utf8Payload()) {
@@ -56,8 +57,8 @@ public final class OutboundProperties {
     /**
      * Appends one header.
      *
-     * @param once bits of the properties there already that may stand once only
-     * @return the bit of such a property, if it was one
+     * @param once the bits of the non-repeatable properties that were already written
+     * @return the bit of the non-repeatable property that was written, or 0 if none was
      */
     private int encode(ByteBuf out, Header header, int once) {
         byte[] value = header.value();
@@ -76,7 +77,10 @@ public final class OutboundProperties {
         return bit;
     }
 
-    /** 1, 2 or 4 where the header is a property of its own and its value fits that, else 0. */
+    /**
+     * Returns 1, 2 or 4 if the header maps to a dedicated property and its value is valid for that
+     * property, and otherwise 0.
+     */
     private static int bit(String name, byte[] value) {
         return switch (name) {
             case HeaderNames.CONTENT_TYPE -> isText(value) ? 1 : 0;

@@ -6,13 +6,13 @@ import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.Refusal;
 
 /**
- * Refusals of the broker as reason codes. Reasons may grow in a minor SPI version, remedies may
- * not.
+ * Maps broker refusals to MQTT reason codes. Other reasons are mapped by their remedy, because a
+ * minor SPI version may add reasons but not remedies.
  */
 public final class ReasonMapping {
     private ReasonMapping() {}
 
-    /** In a CONNACK (MQTT 5.0, 3.2.2.2). */
+    /** Returns the reason code for a CONNACK (MQTT 5.0, 3.2.2.2). */
     public static ReasonCode connect(Refusal refusal) {
         return switch (refusal.reason()) {
             case BAD_CREDENTIALS -> ReasonCode.BAD_USER_NAME_OR_PASSWORD;
@@ -31,7 +31,7 @@ public final class ReasonMapping {
         };
     }
 
-    /** In a PUBACK or PUBREC (3.4.2.1, 3.5.2.1). */
+    /** Returns the reason code for a PUBACK or PUBREC (MQTT 5.0, 3.4.2.1, 3.5.2.1). */
     public static ReasonCode publish(Refusal refusal) {
         return switch (refusal.reason()) {
             case NOT_AUTHENTICATED, NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;
@@ -47,7 +47,7 @@ public final class ReasonMapping {
         };
     }
 
-    /** In a SUBACK or UNSUBACK (3.9.3, 3.11.3). */
+    /** Returns the reason code for a SUBACK (MQTT 5.0, 3.9.3). */
     public static ReasonCode subscribe(Refusal refusal) {
         return switch (refusal.reason()) {
             case NOT_AUTHENTICATED, NOT_AUTHORIZED -> ReasonCode.NOT_AUTHORIZED;
@@ -62,7 +62,7 @@ public final class ReasonMapping {
         };
     }
 
-    /** In an UNSUBACK, which knows fewer (3.11.3). */
+    /** Returns the reason code for an UNSUBACK, which allows fewer codes (MQTT 5.0, 3.11.3). */
     public static ReasonCode unsubscribe(Refusal refusal) {
         ReasonCode reason = subscribe(refusal);
         return reason == ReasonCode.QUOTA_EXCEEDED
@@ -70,7 +70,7 @@ public final class ReasonMapping {
                 : reason;
     }
 
-    /** In a DISCONNECT (3.14.2.1). */
+    /** Returns the reason code for a DISCONNECT (MQTT 5.0, 3.14.2.1). */
     public static ReasonCode disconnect(Refusal refusal) {
         return switch (refusal.reason()) {
             case TAKEN_OVER -> ReasonCode.SESSION_TAKEN_OVER;

@@ -10,26 +10,28 @@ import io.mortise.spi.broker.Subscription.RetainHandling;
 
 import org.jspecify.annotations.Nullable;
 
-/** Subscriptions of clients as the broker's. */
+/** Converts MQTT subscriptions to broker subscriptions. */
 public final class SubscriptionMapping {
     private static final RetainHandling[] RETAIN_HANDLING = RetainHandling.values();
 
     private SubscriptionMapping() {}
 
-    /** Why the broker is not asked for this filter, or null. */
+    /** Returns the reason code that rejects an invalid filter, or null if the filter is valid. */
     public static @Nullable ReasonCode fault(String filter) {
         return AddressFilter.fault(filter) == null ? null : ReasonCode.TOPIC_FILTER_INVALID;
     }
 
-    /** The quality that is granted: groups deliver at QoS 1 at most (4.8.2 leaves it to us). */
+    /**
+     * Returns the granted QoS. Shared subscriptions get at most QoS 1, as MQTT 5.0, 4.8.2 permits.
+     */
     public static int grantedQos(Subscription wish) {
         return TopicSyntax.isShared(wish.filter()) ? Math.min(wish.qos(), 1) : wish.qos();
     }
 
     /**
-     * The broker's subscription.
+     * Converts a subscription.
      *
-     * @param identifier Subscription Identifier, 0 for none
+     * @param identifier the Subscription Identifier, or 0 if there is none
      */
     public static io.mortise.spi.broker.Subscription of(Subscription wish, int identifier) {
         return new io.mortise.spi.broker.Subscription(

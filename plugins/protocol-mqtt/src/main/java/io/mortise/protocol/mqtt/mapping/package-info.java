@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Packets to the broker's messages and back; docs/mapping.md is the table. The only place that
- * knows both.
+ * Converts between MQTT packets and broker messages, as specified in docs/mapping.md. No other
+ * package translates between the two models.
  */
 @NullMarked
 package io.mortise.protocol.mqtt.mapping;

@@ -20,7 +20,8 @@ public final class AnswerQueue {
     }
 
     /**
-     * Only a client that reuses packet identifiers too early can have more. They are not ordered.
+     * The maximum number of queued answers. Only a client that reuses packet identifiers too early
+     * can exceed it; the excess answers are sent unordered.
      */
     private static final int MAX_SIZE = 65_535;
 
@@ -28,7 +29,7 @@ public final class AnswerQueue {
     private @Nullable Node last;
     private int size;
 
-    /** Reserves the next place for an answer. */
+    /** Reserves the next position in the send order for an answer. */
     public void add(Node answer) {
         answer.ready = false;
         answer.queued = size < MAX_SIZE;

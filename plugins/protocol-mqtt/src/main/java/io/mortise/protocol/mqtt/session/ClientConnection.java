@@ -30,12 +30,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** State of one client's connection. On its loop. */
+/** The state of one client connection. Confined to its event loop. */
 public final class ClientConnection extends OpenConnection {
-    /** Reading waits for the answer to CONNECT. */
+    /** Pause reason: the CONNECT has not been answered yet. */
     public static final int CONNECTING = 1;
 
-    /** Reading waits until there is memory for a large packet. */
+    /** Pause reason: a large packet is waiting for memory. */
     public static final int MEMORY = 8;
 
     private static final int CLOSE_TICKS = 5 * ConnectionLoop.TICKS_PER_SECOND;
@@ -60,14 +60,14 @@ public final class ClientConnection extends OpenConnection {
         loop.add(this);
     }
 
-    /** How far a connection is. */
+    /** The lifecycle state of a connection. */
     public enum State {
         /** No CONNECT yet. */
         NEW,
-        /** CONNECT is being judged. */
+        /** The CONNECT is being processed. */
         CONNECTING,
         CONNECTED,
-        /** Ended; bytes that still come are thrown away. */
+        /** The connection has ended; further input is discarded. */
         CLOSED
     }
 
@@ -91,17 +91,17 @@ public final class ClientConnection extends OpenConnection {
         return version;
     }
 
-    /** The client identifier, an assigned one too; empty before CONNECT. */
+    /** Returns the client identifier, whether sent or assigned; empty before CONNECT. */
     public String clientId() {
         return clientId;
     }
 
-    /** The kernel's session while {@link #isConnected}. */
+    /** Returns the kernel's session. Valid only while {@link #isConnected} is true. */
     public Session session() {
         return Objects.requireNonNull(session);
     }
 
-    /** The peer's address, as rules name it. */
+    /** Returns the peer's address in the form that access rules use. */
     public String host() {
         InetSocketAddress remote = connection().remote();
         return remote.getAddress() == null
@@ -109,13 +109,13 @@ public final class ClientConnection extends OpenConnection {
                 : remote.getAddress().getHostAddress();
     }
 
-    /** The client as spans name it, once it is authenticated. */
+    /** Returns the client's identity for tracing spans. Valid only after authentication. */
     public Tracing.Peer peer() {
         return new Tracing.Peer(
                 "mqtt", Objects.requireNonNull(principal).tenant(), clientId, host());
     }
 
-    /** The expiry in force. */
+    /** Returns the effective Session Expiry Interval. */
     public long sessionExpirySeconds() {
         return sessionExpirySeconds;
     }
@@ -125,7 +125,7 @@ public final class ClientConnection extends OpenConnection {
         return maxPacketBytes;
     }
 
-    /** What was agreed on, for people; nothing before that. */
+    /** Returns the negotiated connection parameters for display; empty unless connected. */
     public Map<String, String> details() {
         Map<String, String> details = new LinkedHashMap<>();
         if (isConnected()) {
@@ -141,7 +141,7 @@ public final class ClientConnection extends OpenConnection {
         return details;
     }
 
-    /** The authenticators know who the client is. */
+    /** Records the result of a successful authentication. */
     public void authenticated(Admission admission) {
         principal = admission.principal();
         admit(admission, () -> deny("the credential has expired"));
@@ -150,11 +150,11 @@ public final class ClientConnection extends OpenConnection {
     @Override
     protected void revoke(Set<Principal> principals) {
         if (principal != null && principals.contains(principal)) {
-            deny("user '" + principal.name() + "' was removed or has another password");
+            deny("user '" + principal.name() + "' was removed or its password was changed");
         }
     }
 
-    /** The client must show again who it is. */
+    /** Closes the connection as not authorized, so that the client must authenticate again. */
     private void deny(String text) {
         if (isConnected()) {
             disconnect(ReasonCode.NOT_AUTHORIZED, text);
@@ -163,7 +163,7 @@ public final class ClientConnection extends OpenConnection {
         }
     }
 
-    /** CONNECT has come. */
+    /** Records the parameters of a received CONNECT and pauses reading until it is answered. */
     public void connecting(Connect packet, String effectiveClientId, long expirySeconds) {
         state = State.CONNECTING;
         version = packet.version();
@@ -177,9 +177,9 @@ public final class ClientConnection extends OpenConnection {
     }
 
     /**
-     * CONNECT was accepted.
+     * Marks the CONNECT as accepted and starts the keep alive timer.
      *
-     * @param keepAliveSeconds in force; 0 for none
+     * @param keepAliveSeconds the effective keep alive; 0 disables it
      */
     public void connected(Session opened, int keepAliveSeconds) {
         state = State.CONNECTED;
@@ -193,22 +193,22 @@ public final class ClientConnection extends OpenConnection {
         connection().established();
     }
 
-    /** Bytes came from the client. */
+    /** Records that bytes were received, which resets the keep alive timer. */
     public void touch() {
         lastReadTick = loop.wheel().now();
     }
 
-    /** Counts a QoS 1 or 2 publish taken; the number not yet answered. */
+    /** Counts a received QoS 1 or 2 publish, and returns the number of unacknowledged ones. */
     public int countUnanswered() {
         return ++unanswered;
     }
 
-    /** A QoS 1 or 2 publish was answered for good. */
+    /** Records that the final acknowledgement of a QoS 1 or 2 publish was sent. */
     public void answered() {
-        unanswered = Math.max(0, unanswered - 1); // a PUBREL may stem from an earlier connection
+        unanswered = Math.max(0, unanswered - 1); // may be from an earlier connection
     }
 
-    /** A run of reads ended: stops reading if the broker or the client is behind. */
+    /** Called after a batch of reads. Pauses reading if the broker or the client cannot keep up. */
     @Override
     public void checkPressure() {
         if (session != null && !session.publishable()) {
@@ -217,13 +217,16 @@ public final class ClientConnection extends OpenConnection {
         super.checkPressure();
     }
 
-    /** Appends a packet that is not sent per message. */
+    /** Writes a packet. Not intended for the per-message path. */
     public void send(Packet packet) {
         PacketEncoder.encode(outbox().reserve(32), version, packet);
         loop.countSentPacket();
     }
 
-    /** Answers a publish, with the text if the client wants to know and has room for it. */
+    /**
+     * Sends an acknowledgement. The text is included if the client requested problem information
+     * and the packet fits its maximum size.
+     */
     public void acknowledge(
             PacketType type, int packetId, ReasonCode reason, @Nullable String text) {
         if (text == null || !version.isV5() || !problemInformation) {
@@ -247,7 +250,7 @@ public final class ClientConnection extends OpenConnection {
         shut(Session.End.ABNORMAL, text);
     }
 
-    /** Ends the connection, telling a 5.0 client why. */
+    /** Closes the connection, first sending the reason to a connected 5.0 client. */
     public void disconnect(ReasonCode reason, String text) {
         if (isConnected() && version.isV5()) {
             send(new Disconnect(reason, reasonString(text)));
@@ -255,7 +258,7 @@ public final class ClientConnection extends OpenConnection {
         shut(Session.End.ABNORMAL, text);
     }
 
-    /** Ends the connection because of what the client sent. */
+    /** Closes the connection because the client sent an invalid packet. */
     public void fault(ReasonCode reason, String text) {
         if (state != State.CLOSED) {
             loop.counters().malformed().add(1);
@@ -263,13 +266,13 @@ public final class ClientConnection extends OpenConnection {
         }
     }
 
-    /** The session is no longer this connection's. */
+    /** Closes the connection after the kernel has ended its session. */
     public void lost(ReasonCode reason, String text) {
         session = null;
         disconnect(reason, text);
     }
 
-    /** Lets go of the session, writes what is left and closes. */
+    /** Releases the session, flushes the pending output and closes the connection. */
     public void shut(Session.End end, String why) {
         if (state == State.CLOSED) {
             return;
@@ -279,20 +282,22 @@ public final class ClientConnection extends OpenConnection {
         loop.wheel().schedule(this, loop.wheel().now() + CLOSE_TICKS);
     }
 
-    /** Something failed: the channel will be closed. */
+    /** Releases the session after an exception. The caller closes the channel. */
     public void failed(Throwable cause) {
         leave(Session.End.ABNORMAL, cause.toString());
     }
 
-    /** The channel is closed. */
+    /** Releases all resources after the channel has closed. */
     public void closed() {
-        leave(Session.End.ABNORMAL, "the socket ended without DISCONNECT");
+        leave(Session.End.ABNORMAL, "the socket was closed without DISCONNECT");
         cancelExpiry();
         outbox().release();
         loop.remove(this);
     }
 
-    /** Keep alive, or the patience with a client that does not read its last packets, has ended. */
+    /**
+     * Handles the keep alive timeout, or the timeout for a closing client to read its last packets.
+     */
     @Override
     protected int due(int now) {
         if (state == State.CLOSED) {
@@ -304,10 +309,12 @@ public final class ClientConnection extends OpenConnection {
             return deadline;
         }
         if (isPaused()) {
-            return now + keepAliveTicks; // a PINGREQ may wait among the bytes not read
+            return now + keepAliveTicks; // The unread bytes may contain a PINGREQ.
         }
         loop.counters().keepAliveTimeouts().add(1);
-        disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing came for 1.5 times the keep alive");
+        disconnect(
+                ReasonCode.KEEP_ALIVE_TIMEOUT,
+                "no packet was received for 1.5 times the keep alive");
         return now + CLOSE_TICKS;
     }
 
@@ -321,9 +328,9 @@ public final class ClientConnection extends OpenConnection {
         }
     }
 
-    /** The text as a property, or none where the packet would exceed what the client takes. */
+    /** Returns the text as a Reason String, or no properties if the packet would be too large. */
     private Properties reasonString(String reason) {
-        String text = printable(reason); // 1.5.4: clients may refuse them
+        String text = printable(reason); // Clients may reject control characters (1.5.4).
         int bytes = ByteBufUtil.utf8Bytes(text);
         boolean fits = bytes < 4096 && bytes + 16 <= maxPacketBytes;
         return fits

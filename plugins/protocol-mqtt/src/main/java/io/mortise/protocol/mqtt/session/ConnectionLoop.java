@@ -6,7 +6,7 @@ import io.mortise.connections.EventLoopConnections;
 import io.mortise.protocol.mqtt.codec.PacketDecoder;
 import io.netty.channel.EventLoop;
 
-/** What the connections of one event loop share. On that loop. */
+/** The state that the connections of one event loop share. Confined to that loop. */
 public final class ConnectionLoop extends EventLoopConnections<ClientConnection> {
     private final Counters counters;
     private final PacketDecoder decoder = new PacketDecoder();
@@ -22,7 +22,7 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
         this.counters = counters;
     }
 
-    /** Decodes for every connection of the loop. */
+    /** Returns the decoder that all connections of the event loop share. */
     public PacketDecoder decoder() {
         return decoder;
     }
@@ -32,13 +32,13 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
         return counters;
     }
 
-    /** Counts a PUBLISH taken. */
+    /** Counts a received PUBLISH. */
     public void countPublish(int payloadBytes) {
         publishes++;
         receivedPayloadBytes += payloadBytes;
     }
 
-    /** Counts a PUBLISH written. */
+    /** Counts a sent PUBLISH. */
     public void countDelivery(int payloadBytes) {
         deliveries++;
         sentPackets++;
@@ -50,7 +50,7 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
         receivedPackets++;
     }
 
-    /** Counts a packet written that is no PUBLISH. */
+    /** Counts a sent packet other than PUBLISH. */
     public void countSentPacket() {
         sentPackets++;
     }

@@ -6,25 +6,25 @@ import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 
 /**
- * The plugin's counters. Any thread; what counts per message is gathered by {@link ConnectionLoop}
- * and added once per turn.
+ * The plugin's counters. Thread-safe. {@link ConnectionLoop} accumulates the per-message counts and
+ * adds them once per event loop iteration.
  *
- * @param publishes PUBLISH packets taken from clients
+ * @param publishes PUBLISH packets received from clients
  * @param deliveries PUBLISH packets written to clients
  * @param receivedBytes bytes read from clients
  * @param sentBytes bytes written to clients
  * @param receivedPackets packets of every type read from clients
  * @param sentPackets packets of every type written to clients
- * @param receivedPayloadBytes payloads of the publishes
- * @param sentPayloadBytes payloads of the deliveries
+ * @param receivedPayloadBytes payload bytes of received publishes
+ * @param sentPayloadBytes payload bytes of deliveries
  * @param openedConnections connections accepted
  * @param refusedPublishes publishes that the broker refused
  * @param refusedConnects CONNECTs answered with an error
- * @param malformed connections closed over what the client sent
- * @param keepAliveTimeouts connections closed for silence
+ * @param malformed connections closed because of an invalid packet
+ * @param keepAliveTimeouts connections closed by the keep alive timeout
  * @param oversize deliveries dropped because they exceed the client's Maximum Packet Size
- * @param skippedHeaders record headers that no MQTT string can hold
- * @param failures exceptions that reached a connection
+ * @param skippedHeaders record headers that cannot be represented as MQTT strings
+ * @param failures unexpected exceptions on connections
  */
 public record Counters(
         Counter publishes,

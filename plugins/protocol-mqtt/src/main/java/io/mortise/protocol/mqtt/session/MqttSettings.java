@@ -5,14 +5,14 @@ package io.mortise.protocol.mqtt.session;
 import io.mortise.spi.plugin.PluginConfig;
 
 /**
- * The plugin's settings; plugin.json documents them.
+ * The plugin's settings, which are documented in plugin.json.
  *
- * @param maxPacketBytes largest packet taken, fixed header included
- * @param receiveMaximum QoS 1 and 2 publishes that one client may have unanswered
- * @param maxInflight QoS 1 and 2 deliveries unanswered per client, at most
- * @param maxSessionExpirySeconds longest life of a session without connection
- * @param maxKeepAliveSeconds longest keep alive granted to 5.0 clients
- * @param connectTimeoutSeconds until a whole, good CONNECT must have come
+ * @param maxPacketBytes the maximum size of a received packet, including the fixed header
+ * @param receiveMaximum the maximum number of unacknowledged QoS 1 and 2 publishes from one client
+ * @param maxInflight the maximum number of unacknowledged QoS 1 and 2 deliveries to one client
+ * @param maxSessionExpirySeconds the maximum time that a session is kept without a connection
+ * @param maxKeepAliveSeconds the maximum keep alive granted to 5.0 clients
+ * @param connectTimeoutSeconds the time within which a complete, valid CONNECT must arrive
  */
 public record MqttSettings(
         int maxPacketBytes,
@@ -37,7 +37,14 @@ public record MqttSettings(
         long value = config.integer(key);
         if (value < least || value > most) {
             throw new IllegalArgumentException(
-                    "protocol-mqtt: " + key + " is " + value + ", not " + least + " to " + most);
+                    "protocol-mqtt: "
+                            + key
+                            + " is "
+                            + value
+                            + ", but must be "
+                            + least
+                            + " to "
+                            + most);
         }
         return value;
     }

@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * State of one connection and of the event loop it lives on. What must survive a connection is the
- * kernel's.
+ * The state of connections and of their event loops. State that must outlive a connection belongs
+ * to the kernel.
  */
 @NullMarked
 package io.mortise.protocol.mqtt.session;

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.Locale;
 
-/** {@code acl ...}: who may do what. */
+/** The {@code acl} commands, which manage access rules. */
 @Command(
         name = "acl",
         description = "Rules: who may do what. Deny wins.",

@@ -12,7 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code audit}. */
+/** The {@code audit} command, which prints the audit log. */
 @Command(name = "audit", description = "Shows who changed what, the newest last.")
 final class AuditCommand extends BrokerCommand {
     private static final int MAX_AT_ONCE = 1_000;

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
-/** {@code backup ...}; what needs no broker is run by the launcher. */
+/** The {@code backup} commands. Those that need no broker are run by the launcher. */
 @Command(
         name = "backup",
         description = "Copies of everything, made while the broker runs.",

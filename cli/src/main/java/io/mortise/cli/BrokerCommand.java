@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
-/** What every command that asks the broker has in common. */
+/** The base class of commands that send requests to the broker. */
 @Command(mixinStandardHelpOptions = true)
 abstract class BrokerCommand implements Callable<Integer> {
     @Spec private @Nullable CommandSpec spec;
@@ -35,7 +35,7 @@ abstract class BrokerCommand implements Callable<Integer> {
             description = "For what belongs to a tenant: its name, as in 'mortise tenant list'.")
     private @Nullable String tenant;
 
-    /** Asks and prints. */
+    /** Sends the command's requests and prints the result. */
     abstract void run(ControlClient broker);
 
     @Override
@@ -44,7 +44,9 @@ abstract class BrokerCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** For people; what users wrote does no harm there. */
+    /**
+     * Returns standard output with control characters escaped, so that user data is safe to print.
+     */
     final PrintWriter out() {
         PrintWriter known = out;
         if (known == null) {
@@ -54,18 +56,18 @@ abstract class BrokerCommand implements Callable<Integer> {
         return known;
     }
 
-    /** For whoever takes care of escapes. */
+    /** Returns standard output without escaping. The caller must escape user data. */
     final PrintWriter plainOut() {
         if (spec == null) {
-            throw new IllegalStateException("not made by picocli");
+            throw new IllegalStateException("the command was not created by picocli");
         }
         return spec.commandLine().getOut();
     }
 
-    /** For remarks that are no result. */
+    /** Returns standard error without escaping, for messages that are not part of the result. */
     final PrintWriter plainErr() {
         if (spec == null) {
-            throw new IllegalStateException("not made by picocli");
+            throw new IllegalStateException("the command was not created by picocli");
         }
         return spec.commandLine().getErr();
     }
@@ -80,12 +82,12 @@ abstract class BrokerCommand implements Callable<Integer> {
         return response;
     }
 
-    /** A part of a path or a query's value. */
+    /** URL-encodes a path segment or query value. */
     static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** A member as text; empty if it is absent or null. */
+    /** Returns a JSON member as text, or an empty string if it is absent or null. */
     static String text(JsonNode row, String member) {
         JsonNode value = row.path(member);
         return value.isNull() || value.isMissingNode() ? "" : value.asText();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.ArrayList;
 
-/** {@code client ...}. */
+/** The {@code client} commands, which inspect and close client connections. */
 @Command(
         name = "client",
         description = "Clients of all protocols that are connected.",
@@ -41,7 +41,7 @@ final class ClientCommands {
         }
     }
 
-    /** A command about one client. */
+    /** The base class of commands that act on one client. */
     @Command
     abstract static class OfClient extends BrokerCommand {
         @Parameters(
@@ -49,7 +49,9 @@ final class ClientCommands {
                 description = "Its name or its address, as 'client list' shows them.")
         private String client = "";
 
-        /** Where the one client is that is meant. */
+        /**
+         * Returns the API path of the named client. Fails unless exactly one connection matches.
+         */
         final String path(ControlClient broker) {
             var meant = new ArrayList<JsonNode>();
             String after = "";

@@ -7,7 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** What a command failed with: one line that says what is wrong and what to do. */
+/** A command failure, with an exit code and a message that says what is wrong and what to do. */
 final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -18,17 +18,17 @@ final class CommandFailure extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** The broker refused, or is not there. */
+    /** Creates a failure with exit code 1: the broker refused the request or is unreachable. */
     static CommandFailure refused(String message) {
         return new CommandFailure(1, message);
     }
 
-    /** The command was called wrongly. */
+    /** Creates a failure with exit code 2: the command's arguments or input are invalid. */
     static CommandFailure misused(String message) {
         return new CommandFailure(2, message);
     }
 
-    /** A file that the user named cannot be read. */
+    /** Creates a failure for a user-specified file that cannot be read. */
     static CommandFailure unreadable(Path file, IOException failed) {
         return misused(
                 switch (failed) {

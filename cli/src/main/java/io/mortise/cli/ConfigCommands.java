@@ -5,7 +5,7 @@ package io.mortise.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code config ...}. */
+/** The {@code config} commands, which check the broker's configuration. */
 @Command(
         name = "config",
         description = "The broker's configuration.",

@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/** {@code connector ...}. */
+/** The {@code connector} commands, which manage connectors. */
 @Command(
         name = "connector",
         description = "Connectors: other systems to topics and back.",
@@ -40,7 +40,7 @@ import java.util.concurrent.locks.LockSupport;
             ConnectorCommands.Delete.class
         })
 final class ConnectorCommands {
-    /** Looks for what the first attempt of a connector came to, which is soon or not at all. */
+    /** The maximum number of status polls while waiting for a connector's first start attempt. */
     private static final int FIRST_ATTEMPT_LOOKS = 40;
 
     private static final long LOOK_NANOS = 50_000_000;
@@ -165,7 +165,9 @@ final class ConnectorCommands {
         }
     }
 
-    /** What a connector does, and why it cannot: known after its first attempt. */
+    /**
+     * Waits briefly for a connector's first start attempt, and returns its state and last error.
+     */
     private static String state(ControlClient broker, JsonNode connector) {
         JsonNode status = connector.path("status");
         for (int i = 0; i < FIRST_ATTEMPT_LOOKS && isStarting(status); i++) {
@@ -293,7 +295,7 @@ final class ConnectorCommands {
         }
     }
 
-    /** A POST without a body. */
+    /** The base class of commands that POST a connector action without a body. */
     abstract static class Change extends BrokerCommand {
         private final String action;
         private final String done;

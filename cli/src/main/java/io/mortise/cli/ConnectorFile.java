@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a connector is to be: {@code topics} (a list, or names joined by commas) beside its
- * settings, which may be nested; or that below {@code config}, as for Kafka Connect; or an answer
- * of the HTTP API.
+ * A connector definition read from a file. The file contains {@code topics} (a list, or
+ * comma-separated names) next to the settings, which may be nested. The same content may be under
+ * {@code config}, as in Kafka Connect, or the file may be a response of the HTTP API.
  *
- * @param name null: the file says none
- * @param plugin null: the file says none
- * @param settings a null value is the default
+ * @param name the connector's name, or null if the file has none
+ * @param plugin the plugin id, or null if the file has none
+ * @param settings the settings; a null value selects the default
  */
 record ConnectorFile(
         @Nullable String name,
@@ -31,8 +31,8 @@ record ConnectorFile(
     private static final String TOPICS = "topics";
 
     /**
-     * What may stand beside the member that holds the settings, as Kafka Connect and the HTTP API
-     * write it.
+     * For each member that can hold the settings, the top-level members allowed with it, as written
+     * by Kafka Connect and the HTTP API.
      */
     private static final Map<String, Set<String>> FORMS =
             Map.of(
@@ -47,7 +47,7 @@ record ConnectorFile(
         return new ConnectorFile(name, plugin, topics(flat.values.remove(TOPICS)), flat.values);
     }
 
-    /** Settings, and what stands around them, side by side. */
+    /** Returns the settings, name, plugin and topics as members of one object. */
     private static ObjectNode unwrapped(ObjectNode content) {
         for (Map.Entry<String, Set<String>> form : FORMS.entrySet()) {
             if (content.get(form.getKey()) instanceof ObjectNode inside
@@ -74,7 +74,7 @@ record ConnectorFile(
         return topics;
     }
 
-    /** Makes dotted names of what is nested. */
+    /** Flattens nested objects into dotted setting names. */
     private static final class Flattening {
         private final Path file;
         private final Map<String, @Nullable String> values = new LinkedHashMap<>();

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a connector is to be: a file, and options that win over it. */
+/** The command-line input that defines a connector: a file, and options that override it. */
 final class ConnectorInput {
     @Parameters(
             paramLabel = "NAME",
@@ -46,7 +46,7 @@ final class ConnectorInput {
     @Option(names = "--topics", paramLabel = "NAME", split = ",", description = "Its topics.")
     private List<String> topics = List.of();
 
-    /** Of a connector that exists. */
+    /** Returns the name of an existing connector. Fails if no name was given. */
     String name() {
         if (name == null) {
             throw CommandFailure.misused("missing: NAME, or --plugin and --config");
@@ -54,15 +54,15 @@ final class ConnectorInput {
         return name;
     }
 
-    /** Whether there is more than a name. */
+    /** Returns true if the input defines a connector rather than only naming one. */
     boolean describes() {
         return plugin != null || config != null || !set.isEmpty() || !topics.isEmpty();
     }
 
     /**
-     * The request's body.
+     * Builds the request body.
      *
-     * @param nameless what stands for a name if none is needed; null: one is
+     * @param nameless the name to use if none was given; null if a name is required
      */
     ObjectNode body(@Nullable String nameless) {
         ConnectorFile file =

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code connector positions}. */
+/** The {@code connector positions} command, which shows or changes a connector's positions. */
 @Command(
         name = "positions",
         description = "Shows where a connector goes on, or changes that while it is paused.")
@@ -36,7 +36,7 @@ final class ConnectorPositions extends BrokerCommand {
     @Override
     void run(ControlClient broker) {
         if (reset && !set.isEmpty()) {
-            throw CommandFailure.misused("--set and --reset exclude each other");
+            throw CommandFailure.misused("--set and --reset cannot be used together");
         }
         String path = "/connectors/" + encoded(name) + "/positions";
         JsonNode answer;

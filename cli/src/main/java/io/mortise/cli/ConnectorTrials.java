@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks at a connector before it runs: {@code connector validate}, {@code test} and {@code try}.
+ * The commands that check a connector before it runs: {@code connector validate}, {@code test} and
+ * {@code try}.
  */
 final class ConnectorTrials {
-    /** Of a connector that shall not be created yet. */
+    /** The placeholder name of a connector that is only checked, not created. */
     private static final String NAMELESS = "new";
 
     private ConnectorTrials() {}

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What connectors there are: {@code connector types} and {@code connector describe}. */
+/**
+ * The commands that show the available connector types: {@code connector types} and {@code
+ * connector describe}.
+ */
 final class ConnectorTypes {
     private ConnectorTypes() {}
 
@@ -123,7 +126,7 @@ final class ConnectorTypes {
             table.print(out);
         }
 
-        /** What it may be. */
+        /** Describes the values that a setting accepts. */
         private static String values(JsonNode about) {
             JsonNode choices =
                     about.path("type").asText().equals("array")

@@ -4,7 +4,7 @@ package io.mortise.cli;
 
 import picocli.CommandLine.Command;
 
-/** {@code console}. */
+/** The {@code console} command, which prints a login link for the web console. */
 @Command(
         name = "console",
         description = "Prints a link that logs in to the console, once and within an hour.")

@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 
-/** {@code consume}. */
+/** The {@code consume} command, which prints the messages of a topic. */
 @Command(
         name = "consume",
         description = {
@@ -41,15 +41,15 @@ final class ConsumeCommand extends BrokerCommand {
     private static final int MAX_SHOWN_BYTES = 4_096;
     private static final int WAIT_SECONDS = 20;
 
-    /** How messages are shown. */
+    /** The output format of messages. */
     enum Format {
-        /** A line for people. */
+        /** One human-readable line per message. */
         TEXT,
-        /** The value alone, on a line; harmless like TEXT. */
+        /** Only the value, on one line, escaped as in TEXT. */
         VALUE,
-        /** An object on a line. */
+        /** One JSON object per line. */
         JSON,
-        /** The value's bytes as they are, with a line end behind. */
+        /** The value's unmodified bytes, followed by a newline. */
         RAW
     }
 
@@ -152,7 +152,7 @@ final class ConsumeCommand extends BrokerCommand {
                 if (timeoutSeconds >= 0
                         && now - heard >= TimeUnit.SECONDS.toNanos(timeoutSeconds)) {
                     throw CommandFailure.refused(
-                            "no message came within " + timeoutSeconds + " seconds");
+                            "no message arrived within " + timeoutSeconds + " seconds");
                 }
                 rest(now - asked);
             }
@@ -170,17 +170,17 @@ final class ConsumeCommand extends BrokerCommand {
                         + (last >= 0 ? 1 : 0);
         if (beginnings > 1) {
             throw CommandFailure.misused(
-                    "give one of --from-beginning, --offset, --since and --last");
+                    "give only one of --from-beginning, --offset, --since and --last");
         }
         if (most < 1) {
-            throw CommandFailure.misused("--max-messages is at least 1");
+            throw CommandFailure.misused("--max-messages must be at least 1");
         }
         if (timeoutSeconds >= 0 && !follow) {
-            throw CommandFailure.misused("--timeout is for --follow");
+            throw CommandFailure.misused("--timeout requires --follow");
         }
     }
 
-    /** Null: with the newest. */
+    /** Returns the position to start reading at, or null to show the newest messages. */
     private @Nullable String begin() {
         if (beginning) {
             return "start";
@@ -208,8 +208,7 @@ final class ConsumeCommand extends BrokerCommand {
     private JsonNode newest(ControlClient broker, long count) {
         if (count > 10_000) {
             throw CommandFailure.misused(
-                    "at most 10000 of the newest; for more, say where to begin: --since,"
-                            + " --from-beginning");
+                    "at most 10000 of the newest messages can be shown; for more, use --since or --from-beginning");
         }
         return count == 0
                 ? broker.get(request("end", 0))
@@ -242,7 +241,10 @@ final class ConsumeCommand extends BrokerCommand {
         return Math.clamp(left, 1, WAIT_SECONDS);
     }
 
-    /** Where the broker has too many who wait, it answers at once. */
+    /**
+     * Sleeps if a long poll returned early, as it does when the broker has too many waiting
+     * requests.
+     */
     private static void rest(long waitedNanos) {
         if (waitedNanos < TimeUnit.MILLISECONDS.toNanos(500)) {
             try {
@@ -263,7 +265,7 @@ final class ConsumeCommand extends BrokerCommand {
             }
         }
         if (out.checkError()) {
-            throw CommandFailure.refused("nobody reads the output any more");
+            throw CommandFailure.refused("cannot write to standard output; it may have been closed");
         }
     }
 
@@ -314,7 +316,7 @@ final class ConsumeCommand extends BrokerCommand {
         return line.toString();
     }
 
-    /** Loaded where it is asked for. */
+    /** Holds the JSON writer, so that it is initialized only if JSON output is requested. */
     private static final class Json {
         private static final ObjectWriter WRITER = writer();
 

@@ -22,7 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** One HTTP/1.1 request per call over {@code control.sock} in the broker's data directory. */
+/** Sends one HTTP/1.1 request per call over {@code control.sock} in the broker's data directory. */
 final class ControlClient {
     static final ObjectMapper MAPPER =
             JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -32,7 +32,9 @@ final class ControlClient {
     private final @Nullable String tenant;
 
     /**
-     * @param tenant of every request; null for the default one
+     * Creates a client.
+     *
+     * @param tenant the tenant of every request; null for the default tenant
      */
     ControlClient(Path data, @Nullable String tenant) {
         this.data = data;
@@ -48,15 +50,15 @@ final class ControlClient {
     }
 
     /**
-     * Sends a body.
+     * Sends a request and returns the response body.
      *
-     * @param body null for none
+     * @param body the request body, or null for none
      */
     JsonNode send(String method, String path, @Nullable JsonNode body) {
         return request(method, path, body);
     }
 
-    /** Sends a file's bytes. */
+    /** Posts a file's content and returns the response body. */
     JsonNode upload(String path, Path file) {
         try (InputStream bytes = Files.newInputStream(file)) {
             return exchange("POST", path, bytes, Files.size(file));
@@ -109,7 +111,7 @@ final class ControlClient {
                 throw CommandFailure.refused(
                         "no permission to reach the broker on "
                                 + data.toAbsolutePath().normalize()
-                                + ": use sudo, or be the user that owns this directory");
+                                + ": use sudo, or run as the user that owns this directory");
             }
             throw CommandFailure.refused(
                     "no broker runs on "
@@ -139,6 +141,6 @@ final class ControlClient {
                 return i + 1;
             }
         }
-        throw new IOException("no whole answer");
+        throw new IOException("incomplete response");
     }
 }

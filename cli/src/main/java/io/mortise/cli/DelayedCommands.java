@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code delayed ...}. */
+/** The {@code delayed} commands, which inspect and cancel delayed messages. */
 @Command(
         name = "delayed",
         description = "Messages that enter their topic when they are due.",

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code exchange ...}. */
+/** The {@code exchange} commands, which list AMQP exchanges, bindings and policies. */
 @Command(
         name = "exchange",
         description = "AMQP's exchanges, bindings and policies.",

@@ -10,11 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Text files as editors of all systems save them. */
+/** Reads text files in the encodings that common editors use. */
 final class FileText {
     private FileText() {}
 
-    /** UTF-8, or UTF-16 that says so by a byte order mark. */
+    /** Reads a file as UTF-8, or as UTF-16 if it starts with a UTF-16 byte order mark. */
     static String read(Path file) {
         try {
             return decoded(file, Files.readAllBytes(file));
@@ -35,7 +35,7 @@ final class FileText {
             }
             throw CommandFailure.misused(
                     file
-                            + " is UTF-16 text without a byte order mark, or no text: save it as"
+                            + " is UTF-16 text without a byte order mark, or is not text: save it as"
                             + " UTF-8");
         } catch (CharacterCodingException malformed) {
             long line = 1;

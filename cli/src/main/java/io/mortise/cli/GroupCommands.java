@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 import java.time.Instant;
 import java.util.stream.Collectors;
 
-/** {@code group ...}. */
+/** The {@code group} commands, which manage consumer groups. */
 @Command(
         name = "group",
         description = "Consumer groups, as Kafka's and RocketMQ's clients form them.",
@@ -46,7 +46,7 @@ final class GroupCommands {
         }
     }
 
-    /** A command that names a group. */
+    /** The base class of commands that act on one group. */
     @Command
     abstract static class OfOneGroup extends BrokerCommand {
         @Parameters(paramLabel = "NAME")

@@ -24,7 +24,7 @@ final class HelpCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (spec == null) {
-            throw new IllegalStateException("not made by picocli");
+            throw new IllegalStateException("the command was not created by picocli");
         }
         CommandLine command = spec.parent().commandLine();
         for (String word : words) {

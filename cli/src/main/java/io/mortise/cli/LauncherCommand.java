@@ -13,7 +13,8 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /**
- * A command that {@code bin/mortise} runs itself, with the broker's own classes; here is its help.
+ * A command that the {@code bin/mortise} launcher runs with the broker's classes. The class here
+ * only provides its help.
  */
 @Command(mixinStandardHelpOptions = true)
 abstract class LauncherCommand implements Callable<Integer> {
@@ -25,7 +26,7 @@ abstract class LauncherCommand implements Callable<Integer> {
         throw CommandFailure.misused("'" + words + "' is run by the launcher bin/mortise");
     }
 
-    /** Where the broker finds its things. */
+    /** The options that specify the broker's directories. */
     @SuppressWarnings("UnusedVariable") // shown by the help
     static final class Directories {
         @Option(

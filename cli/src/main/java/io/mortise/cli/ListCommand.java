@@ -10,21 +10,23 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.stream.Collectors;
 
-/** A list that may be long: printed as it comes, a page at a time. */
+/** The base class of commands that print a paginated list, one page at a time. */
 @Command
 abstract class ListCommand extends BrokerCommand {
     private final String resource;
     private final String[] header;
 
     /**
-     * @param resource the member of the answer that holds the rows, and by default the path
+     * Creates the command.
+     *
+     * @param resource the response member that holds the rows; also the default request path
      */
     ListCommand(String resource, String... header) {
         this.resource = resource;
         this.header = header;
     }
 
-    /** The cells of one row. */
+    /** Returns the table cells of one row. */
     abstract Object[] cells(JsonNode row);
 
     /** Returns the path with its query, without {@code after}. */
@@ -32,7 +34,7 @@ abstract class ListCommand extends BrokerCommand {
         return "/" + resource;
     }
 
-    /** Called after the last row with the first page, which may have more than rows. */
+    /** Called after the last row with the first page, which may contain data other than rows. */
     void printFooter(JsonNode firstPage) {}
 
     @Override
@@ -66,7 +68,10 @@ abstract class ListCommand extends BrokerCommand {
                         .collect(Collectors.joining(" "));
     }
 
-    /** Milliseconds since 1970 for people; a dash for none. */
+    /**
+     * Formats a member in epoch milliseconds as an ISO 8601 time; a dash if it is absent or
+     * negative.
+     */
     static String time(JsonNode row, String member) {
         return row.path(member).asLong(-1) < 0
                 ? "-"
@@ -75,7 +80,7 @@ abstract class ListCommand extends BrokerCommand {
                         .toString();
     }
 
-    /** A dash for none. */
+    /** Returns a member as text, or a dash if it is absent or empty. */
     static String orDash(JsonNode row, String member) {
         String text = text(row, member);
         return text.isEmpty() ? "-" : text;

@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Entry of the command line. Exit codes: 0 done, 1 the broker refused or is not there, 2 called
- * wrongly.
+ * The entry point of the command line. The exit code is 0 on success, 1 if the broker refused the
+ * request or is unreachable, and 2 for invalid usage.
  */
 @Command(
         name = "mortise",
@@ -19,7 +19,7 @@ import java.util.Map;
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)
 public final class Main {
-    /** In the order of the help. */
+    /** The top-level commands, in the order in which the help lists them. */
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
@@ -66,7 +66,10 @@ public final class Main {
         return commandLine(arguments).setOut(out).setErr(err).execute(arguments);
     }
 
-    /** Only the command that is called is made: the others would cost a fifth of its time. */
+    /**
+     * Builds the parser with only the invoked command, if it is known. Building the others would
+     * take a fifth of the run time.
+     */
     private static CommandLine commandLine(String... arguments) {
         var commandLine = new CommandLine(new Main());
         Class<?> called = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
@@ -87,7 +90,7 @@ public final class Main {
                                 : others.handleParseException(wrong, words));
     }
 
-    /** Whether this is a word where a command was expected; then it is told. */
+    /** Prints an error and returns true if the exception is caused by an unknown command. */
     private static boolean unknownWord(CommandLine.ParameterException wrong) {
         CommandLine command = wrong.getCommandLine();
         if (command.getSubcommands().isEmpty()

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 
-/** Bytes in the broker's JSON: {@code name} if they are text, otherwise {@code nameBase64}. */
+/**
+ * Reads and writes byte fields in the broker's JSON messages. A field is called {@code name} if it
+ * is UTF-8 text, and otherwise {@code nameBase64}.
+ */
 final class MessageJson {
     private static final String BASE64 = "Base64";
 
@@ -36,7 +39,9 @@ final class MessageJson {
                 : null;
     }
 
-    /** For people: what is no text is shown as {@code \xNN}. */
+    /**
+     * Formats a field for display. Non-printable bytes of a binary field appear as {@code \xNN}.
+     */
     static String shown(JsonNode message, String name) {
         if (!message.hasNonNull(name + BASE64)) {
             return message.hasNonNull(name)

@@ -9,15 +9,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 
-/** A time as people give it on the command line. */
+/** Parses absolute and relative times given on the command line. */
 final class Moment {
-    /** What is said of a text that is none. */
+    /** The part of an error message that describes the accepted time formats. */
     static final String EXPECTED =
-            "neither a time such as 2026-12-19T18:00:00Z nor a while ago such as 90s, 10m, 2h, 7d";
+            "neither a time such as 2026-12-19T18:00:00Z nor a relative time such as 90s, 10m, 2h, 7d";
 
     private Moment() {}
 
-    /** A time with its offset from UTC, or a while ago; null for anything else. */
+    /**
+     * Parses a time with a UTC offset, or a duration before now. Returns null for any other text.
+     */
     static @Nullable Instant parse(String text) {
         if (!text.matches("[0-9]{1,9}[smhd]")) {
             try {

@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 
-/** Whether people or programs read an answer. */
+/** The {@code --output} option, which selects text or JSON output. */
 final class OutputFormat {
-    /** For people or programs. */
+    /** The output formats: text for people, JSON for programs. */
     enum Format {
         TEXT,
         JSON
@@ -24,7 +24,7 @@ final class OutputFormat {
             description = "text (the default) or json, as the HTTP API answers.")
     private Format format = Format.TEXT;
 
-    /** Prints the answer and says true if programs read it. */
+    /** Prints the response and returns true if JSON output is selected; otherwise returns false. */
     boolean printed(PrintWriter out, JsonNode answer) {
         if (format == Format.JSON) {
             try {

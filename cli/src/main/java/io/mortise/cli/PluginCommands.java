@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** {@code plugin ...}: bundles come and go while the broker runs. */
+/** The {@code plugin} commands, which manage the plugins of a running broker. */
 @Command(
         name = "plugin",
         description = "Plugins: what runs, and what comes and goes.",
@@ -29,13 +29,13 @@ import java.nio.file.Path;
 final class PluginCommands {
     private PluginCommands() {}
 
-    /** What a request says of the file that it sends. */
+    /** Returns the query parameters that describe an uploaded file: its name and signature. */
     private static String upload(Path file) {
         String name = BrokerCommand.encoded(String.valueOf(file.getFileName()));
         return "file=" + name + SignatureFile.query(file);
     }
 
-    /** Says what became of a plugin. */
+    /** Prints a plugin's new state, and its note if it has one. */
     private static void print(BrokerCommand command, JsonNode plugin, String what) {
         command.out()
                 .println(
@@ -69,12 +69,12 @@ final class PluginCommands {
         }
     }
 
-    /** What came with the broker is named by its id, everything else is a file. */
+    /** The help text of a bundle argument: the id of a shipped plugin, or otherwise a file. */
     private static final String BUNDLE =
             "A jar, whose signature is taken from FILE.sig if there is one; or the id of a plugin"
                     + " that came with the broker, such as connector-mongodb.";
 
-    /** Sends a jar, or the id of one that the broker has. */
+    /** Uploads a jar, or sends the id of a plugin that is shipped with the broker. */
     private static JsonNode bring(ControlClient broker, String query, String bundle) {
         Path file = Path.of(bundle);
         return !bundle.matches("[a-z0-9-]+") || Files.exists(file)

@@ -8,23 +8,23 @@ import java.io.PrintWriter;
 import java.io.Writer;
 
 /**
- * Text of users on a terminal: whatever could move the cursor, change colours, answer queries or
- * turn the direction of writing is shown as an escape in JSON's notation instead.
+ * Makes user-supplied text safe for a terminal. Characters that could move the cursor, change
+ * colours, trigger terminal responses or reverse the text direction are escaped in JSON notation.
  */
 final class Printable {
     private Printable() {}
 
-    /** On one line. */
+    /** Escapes a text, including its newlines. */
     static String line(String text) {
         return escaped(text, false);
     }
 
-    /** Lines stay lines. */
+    /** Escapes a text, but preserves its newlines. */
     static String lines(String text) {
         return escaped(text, true);
     }
 
-    /** Shows what is printed as {@link #lines} does. */
+    /** Returns a writer that escapes its output as {@link #lines} does. */
     static PrintWriter writer(PrintWriter out) {
         return new PrintWriter(new Escaping(out), true);
     }

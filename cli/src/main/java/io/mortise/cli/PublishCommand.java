@@ -22,7 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** {@code publish}. */
+/** The {@code publish} command, which publishes messages to a topic. */
 @Command(
         name = "publish",
         description = {
@@ -104,11 +104,11 @@ final class PublishCommand extends BrokerCommand {
     void run(ControlClient broker) {
         int values = (value == null ? 0 : 1) + (file == null ? 0 : 1) + (none ? 1 : 0);
         if (values > 1) {
-            throw CommandFailure.misused("give one of VALUE, --file and --null");
+            throw CommandFailure.misused("give only one of VALUE, --file and --null");
         }
         if (values == 1 && (json || separator != null)) {
             throw CommandFailure.misused(
-                    "--json and --key-separator are for lines of standard input");
+                    "--json and --key-separator apply only to lines of standard input");
         }
         if (none) {
             publish(broker, message().putNull("value"));
@@ -175,7 +175,10 @@ final class PublishCommand extends BrokerCommand {
         }
     }
 
-    /** What is there is sent together; whoever types is not kept waiting. */
+    /**
+     * Publishes each line of standard input. Lines that are already available are batched;
+     * interactive input is sent immediately.
+     */
     private void publishLines(ControlClient broker) {
         long count = 0;
         try (InputStream in = new BufferedInputStream(System.in, 1 << 16)) {
@@ -202,7 +205,7 @@ final class PublishCommand extends BrokerCommand {
         out().println(count == 1 ? "1 message is published" : count + " messages are published");
     }
 
-    /** Without its end; null if there is none. */
+    /** Reads a line without its terminator. Returns null at the end of the input. */
     private static byte @Nullable [] line(InputStream in) throws IOException {
         var line = new java.io.ByteArrayOutputStream();
         int next = in.read();
@@ -247,12 +250,12 @@ final class PublishCommand extends BrokerCommand {
         try {
             read = ControlClient.MAPPER.readTree(line);
         } catch (JsonProcessingException wrong) {
-            throw CommandFailure.misused("a line is no JSON: " + wrong.getOriginalMessage());
+            throw CommandFailure.misused("an input line is not valid JSON: " + wrong.getOriginalMessage());
         } catch (IOException impossible) {
             throw new java.io.UncheckedIOException(impossible);
         }
         if (!read.has("value") && !read.has("valueBase64")) {
-            throw CommandFailure.misused("a line is no object with a member 'value'");
+            throw CommandFailure.misused("an input line is not a JSON object with a member 'value'");
         }
         for (String member : List.of("key", "keyBase64", "value", "valueBase64")) {
             boolean own = member.startsWith("key") && key != null;

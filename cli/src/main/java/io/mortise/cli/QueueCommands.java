@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code queue ...}. */
+/** The {@code queue} commands, which inspect, replay and purge queues. */
 @Command(
         name = "queue",
         description = "AMQP's queues and MQTT's shared subscriptions.",

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code retained ...}. */
+/** The {@code retained} commands, which inspect and delete retained MQTT messages. */
 @Command(
         name = "retained",
         description = "Retained MQTT messages.",

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code session ...}. */
+/** The {@code session} commands, which inspect and delete persistent MQTT sessions. */
 @Command(
         name = "session",
         description = "MQTT sessions that are kept while their clients are away.",

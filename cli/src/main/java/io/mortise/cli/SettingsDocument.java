@@ -22,15 +22,15 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 
 /**
- * A file of settings in JSON, YAML or Java's properties as an object. Every value is text as it was
- * written, quoted or not: {@code 1.10} and {@code 007} stay what they are.
+ * Parses a settings file in JSON, YAML or Java properties format into an object. Every value is
+ * kept as the text that was written, quoted or not, so {@code 1.10} and {@code 007} are unchanged.
  */
 final class SettingsDocument {
     private static final Pattern OBJECT = Pattern.compile("(?s)(?:\\s|//[^\n]*\n|/\\*.*?\\*/)*\\{");
     private static final Pattern PROPERTY =
             Pattern.compile("(?s)(\\s|[#!][^\n]*\n)*[\\w.${}-]+[ \t]*=.*");
 
-    /** With what people are used to from code. */
+    /** Accepts trailing commas and Java-style comments. */
     private static final JsonFactory JSON =
             JsonFactory.builder()
                     .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
@@ -54,7 +54,7 @@ final class SettingsDocument {
             throw CommandFailure.misused(file + " is empty");
         }
         if (text.stripLeading().startsWith("```")) {
-            throw fault(1, "``` is the frame of a text, and no part of it: take such lines out");
+            throw fault(1, "``` is a Markdown code fence, not part of the settings: remove these lines");
         }
         if (!yaml && (name.endsWith(".properties") || PROPERTY.matcher(text).matches())) {
             return properties(text);
@@ -65,18 +65,18 @@ final class SettingsDocument {
             parser.nextToken();
             if (node(parser) instanceof ObjectNode object) {
                 if (parser.nextToken() != null) {
-                    throw fault(parser, "something follows what should be the whole file");
+                    throw fault(parser, "unexpected content after the end of the settings");
                 }
                 return object;
             }
             throw CommandFailure.misused(
                     file
                             + (json
-                                    ? " holds no JSON object"
-                                    : " holds no settings, as in 'key: value'")
+                                    ? " does not contain a JSON object"
+                                    : " does not contain settings of the form 'key: value'")
                             + (text.indexOf('\u00A0') < 0
                                     ? ""
-                                    : "; it has blanks that are none (U+00A0): type them anew"));
+                                    : "; it contains non-breaking spaces (U+00A0): replace them with ordinary spaces"));
         } catch (JsonProcessingException malformed) {
             throw json ? noJson(malformed) : noYaml(malformed);
         } catch (IOException failed) {
@@ -131,10 +131,13 @@ final class SettingsDocument {
     private CommandFailure noJson(JsonProcessingException malformed) {
         return fault(
                 malformed.getLocation().getLineNr(),
-                "this is no JSON: " + malformed.getOriginalMessage());
+                "invalid JSON: " + malformed.getOriginalMessage());
     }
 
-    /** The parser quotes the lines around the fault, and names its place last. */
+    /**
+     * Converts a YAML error. The parser's message quotes the surrounding lines and ends with the
+     * location of the error.
+     */
     private CommandFailure noYaml(JsonProcessingException malformed) {
         String said = malformed.getOriginalMessage();
         int place = Math.max(0, said.lastIndexOf("\n in '"));
@@ -146,8 +149,8 @@ final class SettingsDocument {
                         + (line.matches("[0-9]+") ? " line " + line : "")
                         + ": "
                         + (said.contains("(TAB)")
-                                ? "a tab, where YAML allows blanks only"
-                                : "this is no YAML: "
+                                ? "found a tab where YAML allows only spaces"
+                                : "invalid YAML: "
                                         + (problem.isEmpty() ? said : problem)
                                         + " (text with one of :{}[]*&@#\\ in it may need"
                                         + " 'quotes')"));
@@ -169,9 +172,7 @@ final class SettingsDocument {
                                     file
                                             + ": '"
                                             + key
-                                            + "' stands in quotes, which a properties file takes as"
-                                            + " part of the value: leave them out, or write YAML if"
-                                            + " they are meant");
+                                            + "' has a quoted value, but a properties file treats quotes as part of the value: remove them, or use YAML if they are intended");
                         }
                         object.put(key.toString(), value.toString());
                         return value;
@@ -181,7 +182,7 @@ final class SettingsDocument {
             properties.load(new StringReader(text));
         } catch (IllegalArgumentException malformed) {
             throw CommandFailure.misused(
-                    file + ": a \\u needs four digits behind it; a backslash is written \\\\");
+                    file + ": a \\u must be followed by four hexadecimal digits; a backslash is written \\\\");
         } catch (IOException failed) {
             throw CommandFailure.unreadable(file, failed);
         }

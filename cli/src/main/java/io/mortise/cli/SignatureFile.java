@@ -10,14 +10,19 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
 
-/** {@code FILE.sig} beside a plugin's jar: the 64 bytes that openssl writes, or base64 of them. */
+/**
+ * Reads the signature file {@code FILE.sig} next to a plugin's jar. It contains the 64 bytes that
+ * openssl writes, either raw or in base64.
+ */
 final class SignatureFile {
     private static final int BYTES = 64;
     private static final int MAX_BYTES = 1_024;
 
     private SignatureFile() {}
 
-    /** What a request says of the signature; empty if there is no such file. */
+    /**
+     * Returns the signature as a query parameter, or an empty string if there is no signature file.
+     */
     static String query(Path file) {
         Path signature = file.resolveSibling(file.getFileName() + ".sig");
         try (InputStream in = Files.newInputStream(signature)) {

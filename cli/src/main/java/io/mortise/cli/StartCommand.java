@@ -5,7 +5,7 @@ package io.mortise.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code start}. */
+/** The help of the {@code start} command, which the launcher runs. */
 @Command(
         name = "start",
         description = "Runs the broker in the foreground; Ctrl-C stops it.",

@@ -13,7 +13,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** {@code status}. */
+/** The {@code status} command, which shows the broker's health and listeners. */
 @Command(name = "status", description = "Shows whether the broker serves, and where.")
 final class StatusCommand extends BrokerCommand {
     private static final long POLL_MILLIS = 100;
@@ -37,7 +37,10 @@ final class StatusCommand extends BrokerCommand {
         }
     }
 
-    /** Returns the last health that the broker reported. It may not have started yet. */
+    /**
+     * Polls until the broker is ready, a plugin has failed or the timeout expires, and returns the
+     * last health response. The broker may not have started yet.
+     */
     private static JsonNode await(ControlClient broker, int seconds) {
         if (seconds < 0) {
             throw CommandFailure.misused("--wait needs 0 or more seconds");
@@ -50,7 +53,7 @@ final class StatusCommand extends BrokerCommand {
                     return health;
                 }
             } catch (CommandFailure notStartedYet) {
-                // The last attempt reports it.
+                // The final attempt below reports the failure.
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 import java.util.Locale;
 
-/** {@code storage ...}. */
+/** The {@code storage} commands, which list log directories and check stored data. */
 @Command(
         name = "storage",
         description = "What the storage engines keep.",
@@ -92,7 +92,7 @@ final class StorageCommands {
             }
             if (problems > 0) {
                 throw CommandFailure.refused(
-                        problems + " damaged or not checked; what is named is not served");
+                        problems + " damaged or not checked; the listed data is not served");
             }
         }
 

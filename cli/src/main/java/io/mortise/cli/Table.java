@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows under a header, columns as wide as they must be. */
+/** A text table with a header, whose columns are as wide as their content. */
 final class Table {
     private final List<String[]> rows = new ArrayList<>();
     private final int[] widths;
@@ -24,7 +24,7 @@ final class Table {
         rows.add(texts);
     }
 
-    /** Prints what came since the last time; the header only once. */
+    /** Prints the rows added since the last call. The header is printed only by the first call. */
     void print(PrintWriter out) {
         for (String[] row : rows) {
             for (int i = 0; i < row.length; i++) {

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import picocli.CommandLine.Command;
 
-/** {@code tenant ...}. */
+/** The {@code tenant} commands, which list tenants. */
 @Command(
         name = "tenant",
         description = "Tenants, which AMQP calls virtual hosts.",

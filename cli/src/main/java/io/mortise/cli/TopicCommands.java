@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code topic ...}. */
+/** The {@code topic} commands, which manage topics. */
 @Command(
         name = "topic",
         description = "Topics and their configuration.",
@@ -115,7 +115,10 @@ final class TopicCommands {
             printConfigs(topic);
         }
 
-        /** Where a partition's records lie, if not all are kept by the topic's engine. */
+        /**
+         * Prints the storage engine of each generation, if any partition has more than one
+         * generation.
+         */
         private void printGenerations(JsonNode topic) {
             var table = new Table("PARTITION", "GENERATION", "ENGINE", "START", "END", "BYTES");
             boolean several = false;

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 import java.nio.file.Path;
 
-/** {@code train}. */
+/** The help of the {@code train} command, which the launcher runs. */
 @Command(
         name = "train",
         description = "Makes the AOT cache in lib/cache, with which every start is quick.",

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import picocli.CommandLine.Command;
 
-/** {@code transaction ...}. */
+/** The {@code transaction} commands, which list open transactions. */
 @Command(
         name = "transaction",
         description = "Open transactions, which hide messages from readers of committed records.",

@@ -9,9 +9,9 @@ import picocli.CommandLine;
 import java.util.Locale;
 import java.util.Map;
 
-/** What to say to a word that is no command: the one that was meant, if that can be told. */
+/** Builds the error message for an unknown command, suggesting a similar one if possible. */
 final class UnknownWord {
-    /** Words that people know from other brokers' tools, below {@code mortise}. */
+    /** Maps command names from other brokers' tools to the equivalent {@code mortise} commands. */
     private static final Map<String, String> KNOWN_ELSEWHERE =
             Map.ofEntries(
                     Map.entry("run", "start"),
@@ -41,12 +41,12 @@ final class UnknownWord {
                     Map.entry("health", "status"),
                     Map.entry("stop", "help start"));
 
-    /** More different than this, and something else was meant. */
+    /** Commands at this edit distance or more are not suggested. */
     private static final int FAR = 3;
 
     private UnknownWord() {}
 
-    /** One line for the word below {@code command}. */
+    /** Returns the one-line error message for an unknown subcommand of {@code command}. */
     static String message(CommandLine command, String word) {
         String path = command.getCommandSpec().qualifiedName();
         String nearest = nearest(command, word);
@@ -77,7 +77,7 @@ final class UnknownWord {
         return best;
     }
 
-    /** Levenshtein's. */
+    /** Returns the Levenshtein distance between two strings. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
-/** {@code user ...}. */
+/** The {@code user} commands, which manage users. */
 @Command(
         name = "user",
         description = "Users.",
@@ -52,7 +52,7 @@ final class UserCommands {
                         .formatted(quoted(name)));
     }
 
-    /** As a shell takes it. */
+    /** Quotes a name for a POSIX shell, if necessary. */
     private static String quoted(String name) {
         return name.matches("[A-Za-z0-9_.@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
     }
@@ -93,7 +93,7 @@ final class UserCommands {
         @Override
         void run(ControlClient broker) {
             if (generate && stdin) {
-                throw CommandFailure.misused("--generate makes the password itself");
+                throw CommandFailure.misused("--generate and --password-stdin cannot be used together");
             }
             var body = ControlClient.MAPPER.createObjectNode();
             if (generate) {
@@ -139,7 +139,7 @@ final class UserCommands {
             try {
                 byte[] bytes = System.in.readAllBytes();
                 String text = new String(bytes, StandardCharsets.UTF_8);
-                return text.replaceFirst("\\R+\\z", ""); // blanks may be part of it
+                return text.replaceFirst("\\R+\\z", ""); // Spaces may be part of the secret.
             } catch (IOException failed) {
                 throw CommandFailure.misused("cannot read the password: " + failed.getMessage());
             }
@@ -194,7 +194,7 @@ final class UserCommands {
         @Override
         void run(ControlClient broker) {
             if (stdin && remove) {
-                throw CommandFailure.misused("--remove takes no secret");
+                throw CommandFailure.misused("--remove and --stdin cannot be used together");
             }
             var body = ControlClient.MAPPER.createObjectNode();
             if (stdin || remove) {

@@ -4,7 +4,7 @@ package io.mortise.cli;
 
 import picocli.CommandLine.IVersionProvider;
 
-/** The version in the manifest. */
+/** Provides the version from the jar's manifest. */
 final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

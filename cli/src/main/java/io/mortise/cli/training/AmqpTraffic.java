@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A publisher and a consumer of AMQP 0-9-1 around an exchange and a queue: transient messages that
- * nobody acknowledges, and persistent ones with confirms and acknowledgements.
+ * Generates AMQP 0-9-1 traffic with a publisher, a consumer, an exchange and a queue: transient
+ * messages without acknowledgements, and persistent ones with confirms and acknowledgements.
  */
 final class AmqpTraffic {
     private static final int METHOD = 1;
@@ -18,7 +18,7 @@ final class AmqpTraffic {
     private static final int FRAME_END = 0xCE;
     private static final int CHANNEL = 1;
 
-    // Class and method. The answer to a request has the next number.
+    // Class id and method id. A response's method id is that of its request plus one.
     private static final int CONNECTION_START = 10 << 16 | 10;
     private static final int CONNECTION_TUNE = 10 << 16 | 30;
     private static final int CONNECTION_OPEN = 10 << 16 | 40;
@@ -50,7 +50,7 @@ final class AmqpTraffic {
         this.name = persistent ? "amqp-persistent" : "amqp-transient";
     }
 
-    /** The number of messages that the consumers received. */
+    /** Runs the traffic and returns the number of messages that the consumers received. */
     static int exchange(int port, int messages) throws IOException {
         return new AmqpTraffic(true).run(port, messages / 2)
                 + new AmqpTraffic(false).run(port, messages - messages / 2);
@@ -142,7 +142,9 @@ final class AmqpTraffic {
         call(client, 0, CONNECTION_CLOSE, fine);
     }
 
-    /** The reserved field and the name, which exchange and queue share. */
+    /**
+     * Encodes the reserved field and the name, which is the same for the exchange and the queue.
+     */
     private Bytes named() {
         return new Bytes().int16(0).text8(name);
     }

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages that are sent before any is read. Counts and sizes vary, so that the profiles fit a lone
- * message as well as a saturated connection.
+ * A group of messages that are all sent before any is read. Counts and sizes vary, so that the
+ * JVM's profiles suit both single messages and a saturated connection.
  */
 record Burst(int messages, int payloadBytes) {
     private static final int[] COUNTS = {1, 3, 200, 20, 60};
     private static final int[] SIZES = {100, 100, 16, 100, 100, 100, 1500};
 
-    /** Bursts of this many messages in all. */
+    /** Splits a total number of messages into bursts. */
     static List<Burst> of(int messages) {
         var bursts = new ArrayList<Burst>();
         int left = messages;

@@ -27,7 +27,7 @@ final class Bytes {
         return int32((int) (value >> 32)).int32((int) value);
     }
 
-    /** Seven bits a byte, the lowest first. */
+    /** Appends a varint: seven bits per byte, least significant first. */
     Bytes varint(int value) {
         return value < 0x80 ? int8(value) : int8(value | 0x80).varint(value >>> 7);
     }
@@ -41,17 +41,17 @@ final class Bytes {
         return raw(bytes.toArray());
     }
 
-    /** ASCII behind a length of one byte. */
+    /** Appends an ASCII string with a one-byte length prefix. */
     Bytes text8(String text) {
         return int8(text.length()).raw(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** ASCII behind a length of two bytes. */
+    /** Appends an ASCII string with a two-byte length prefix. */
     Bytes text16(String text) {
         return int16(text.length()).raw(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Behind a length of four bytes. */
+    /** Appends bytes with a four-byte length prefix. */
     Bytes sized32(Bytes bytes) {
         return int32(bytes.size()).raw(bytes);
     }
@@ -64,7 +64,9 @@ final class Bytes {
         return out.toByteArray();
     }
 
-    /** Reads what {@link #text16} writes; Kafka's null is empty. */
+    /**
+     * Reads a string in the format of {@link #text16}. A Kafka null string is returned as empty.
+     */
     static String readText16(ByteBuffer from) {
         byte[] text = new byte[Math.max(0, from.getShort())];
         from.get(text);

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 
 /** A blocking connection to a listener on loopback. */
 final class Connection implements Closeable {
-    /** Long: a training in the background has the lowest priority. */
+    /** The timeout is long because a background training run has the lowest CPU priority. */
     static final int TIMEOUT_MILLIS = 120_000;
 
     private final Socket socket = new Socket(Proxy.NO_PROXY);
@@ -41,7 +41,7 @@ final class Connection implements Closeable {
         return ByteBuffer.wrap(bytes);
     }
 
-    /** Fails the training if the broker did not answer as it should. */
+    /** Fails the training run if a value in the broker's response is not the expected one. */
     static void expect(String what, long expected, long found) throws IOException {
         if (found != expected) {
             throw new IOException(what + " is " + found + ", expected " + expected);

@@ -15,7 +15,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** What probes, Prometheus and an operator ask of the admin listener; and a few messages. */
+/**
+ * Sends the admin listener typical requests of health probes, Prometheus and operators, and
+ * publishes and reads a few messages.
+ */
 final class HttpTraffic {
     private static final int MESSAGES = 10;
     private static final List<String> PAGES =
@@ -29,7 +32,7 @@ final class HttpTraffic {
         this.token = token;
     }
 
-    /** The number of messages that were read back. */
+    /** Runs the traffic and returns the number of messages that were read back. */
     static int exchange(int port, String token) throws IOException {
         return new HttpTraffic(port, token).run();
     }
@@ -65,7 +68,7 @@ final class HttpTraffic {
         return request;
     }
 
-    /** Throws for a status from 400. */
+    /** Returns the response body. Throws if the status is 400 or higher. */
     private static byte[] answer(HttpURLConnection request) throws IOException {
         try (InputStream body = request.getInputStream()) {
             return body.readAllBytes();

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * An idempotent producer, and a consumer that joins a group, fetches and commits. Requests have the
- * last version before the flexible ones: the broker's classes are the same for all.
+ * Generates Kafka traffic with an idempotent producer and a consumer that joins a group, fetches
+ * and commits. Requests use the last non-flexible version, because the broker uses the same classes
+ * for all versions.
  */
 final class KafkaTraffic {
     private static final String TOPIC = "kafka";
@@ -20,13 +21,13 @@ final class KafkaTraffic {
     private static final int NULL = -1;
     private static final int MEMBER_ID_REQUIRED = 79;
 
-    /** Errors of a partition or a coordinator that is not there yet. */
+    /** The error codes of a partition or coordinator that is not available yet. */
     private static final Set<Short> NOT_YET =
             Set.of((short) 3, (short) 5, (short) 6, (short) 14, (short) 15, (short) 16);
 
     private static final int RETRY_MILLIS = 20;
 
-    /** Of a batch: where its length ends, and where its number of records is. */
+    /** Offsets in a record batch: the end of the length field, and the record count. */
     private static final int LENGTH_END = 12;
 
     private static final int RECORD_COUNT = 57;
@@ -55,7 +56,7 @@ final class KafkaTraffic {
         }
     }
 
-    // Where the error code is in an answer.
+    // Offsets of the error code in a response.
     private static final int FIRST = 0;
     private static final int AFTER_THROTTLE = 4;
     private static final int PARTITION = 4 + 2 + TOPIC.length() + 4 + 4;
@@ -71,7 +72,7 @@ final class KafkaTraffic {
         this.broker = broker;
     }
 
-    /** The number of records that the consumer fetched. */
+    /** Runs the traffic and returns the number of records that the consumer fetched. */
     static int exchange(int port, int messages) throws IOException {
         try (var broker = new Connection(port)) {
             return new KafkaTraffic(broker).run(messages);
@@ -134,7 +135,10 @@ final class KafkaTraffic {
         sequence += burst.messages();
     }
 
-    /** Format v2. The varints of records are zigzag: twice the number, and 1 for null. */
+    /**
+     * Encodes a batch in format v2. Record varints are zigzag-encoded: twice the value, and 1 for
+     * null.
+     */
     private Bytes batch(Burst burst) {
         long now = System.currentTimeMillis();
         Bytes checked = new Bytes().int16(0).int32(burst.messages() - 1).int64(now).int64(now);
@@ -154,9 +158,10 @@ final class KafkaTraffic {
         Bytes request = new Bytes().int32(NULL).int32(500).int32(1).int32(1 << 24).int8(0);
         request.int32(0).int32(NULL); // no fetch session
         request.raw(partition()).int32(NULL).int64(position).int64(NULL).int32(1 << 20);
-        request.int32(0).text16(""); // nothing forgotten, no rack
+        request.int32(0).text16(""); // no forgotten topics, no rack
         ByteBuffer answer = succeed(Api.FETCH, request, AFTER_THROTTLE + 2 + 4 + PARTITION);
-        // Three offsets, no aborted transactions, the preferred replica, the size of the batches.
+        // Skip three offsets, the aborted transaction count, the preferred replica and the size of
+        // the batches.
         int at = answer.position() + 3 * Long.BYTES + 3 * Integer.BYTES;
         int records = 0;
         while (at < answer.limit()) {
@@ -171,19 +176,25 @@ final class KafkaTraffic {
         return new Bytes().text16(GROUP).int32(generation).text16(member);
     }
 
-    /** One topic with its partition 0. */
+    /** Encodes a topic list that contains partition 0 of the training topic. */
     private static Bytes partition() {
         return new Bytes().int32(1).text16(TOPIC).int32(1).int32(0);
     }
 
-    /** The answer, behind an error code that is none. */
+    /**
+     * Sends a request, checks that it succeeded, and returns the response positioned after the
+     * error code.
+     */
     private ByteBuffer succeed(Api api, Bytes request, int errorAt) throws IOException {
         ByteBuffer answer = answered(api, request, errorAt);
         expect(api + "'s error", 0, answer.getShort());
         return answer;
     }
 
-    /** The answer, at its error code; asks again while that says "not yet". */
+    /**
+     * Sends a request and returns the response positioned at its error code. Retries while the
+     * partition or coordinator is unavailable, until the timeout.
+     */
     private ByteBuffer answered(Api api, Bytes request, int errorAt) throws IOException {
         for (int waited = 0; ; waited += RETRY_MILLIS) {
             ByteBuffer answer = call(api, request).position(errorAt);

@@ -7,7 +7,10 @@ import static io.mortise.cli.training.Connection.expect;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A publisher and a subscriber: MQTT 3.1.1 at QoS 0 and 1, MQTT 5 with a session that lasts. */
+/**
+ * Generates MQTT traffic with a publisher and a subscriber: MQTT 3.1.1 at QoS 0 and 1, and MQTT 5.0
+ * with a persistent session.
+ */
 final class MqttTraffic {
     private static final int CONNECT = 0x10;
     private static final int CONNACK = 0x20;
@@ -34,7 +37,7 @@ final class MqttTraffic {
         this.topic = "mqtt-" + (version5 ? 5 : 3) + "-" + qos;
     }
 
-    /** The number of messages that the subscribers received. */
+    /** Runs the traffic and returns the number of messages that the subscribers received. */
     static int exchange(int port, int messages) throws IOException {
         int third = messages / 3;
         return new MqttTraffic(port, false, 1).run(third)

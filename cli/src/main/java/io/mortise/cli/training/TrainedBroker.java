@@ -11,9 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The process of the broker that is trained; the kernel's {@code TrainingRun} is the other side.
- */
+/** Controls the broker process of a training run, which runs the kernel's {@code TrainingRun}. */
 final class TrainedBroker implements AutoCloseable {
     private static final String LISTENER = "listener ";
 
@@ -21,14 +19,16 @@ final class TrainedBroker implements AutoCloseable {
     private final BufferedReader answers;
 
     /**
-     * @param command runs the kernel's {@code train}
-     * @param folder its configuration, and below it its data
+     * Starts the broker process.
+     *
+     * @param command the command line that runs the kernel's {@code train} command
+     * @param folder the configuration directory, which also contains the data directory
      */
     TrainedBroker(List<String> command, Path folder) throws IOException {
         var words = new ArrayList<>(command);
         words.addAll(List.of("--conf", folder.toString(), "--data", data(folder).toString()));
         var builder = new ProcessBuilder(words).redirectError(Redirect.INHERIT);
-        // Those are settings of the user's broker.
+        // These variables configure the user's broker, not this one.
         builder.environment().keySet().removeIf(name -> name.startsWith("MORTISE_"));
         process = builder.start();
         answers = process.inputReader();
@@ -38,7 +38,7 @@ final class TrainedBroker implements AutoCloseable {
         return folder.resolve("data");
     }
 
-    /** Waits until it serves; the ports of its listeners by their names. */
+    /** Waits until the broker is ready, and returns the port of each listener by name. */
     Map<String, Integer> awaitPorts() throws IOException {
         var ports = new HashMap<String, Integer>();
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
@@ -49,7 +49,7 @@ final class TrainedBroker implements AutoCloseable {
                 String name = line.substring(LISTENER.length(), blank);
                 ports.put(name, Integer.valueOf(line.substring(blank + 1)));
             } else {
-                System.err.println(line); // the JVM's own complaints
+                System.err.println(line); // a warning from the JVM
             }
         }
         throw new IOException("the broker did not start");
@@ -58,7 +58,8 @@ final class TrainedBroker implements AutoCloseable {
     /** Stops the broker and waits until its JVM has written the cache. */
     void finish() throws IOException, InterruptedException {
         process.getOutputStream().close();
-        // Where a JVM says why it wrote no cache, among hundreds of classes that it leaves out.
+        // Forward the output, which says why the JVM wrote no cache if it failed, but omit the
+        // hundreds of lines about skipped classes.
         answers.lines().filter(line -> !line.contains("Skipping ")).forEach(System.err::println);
         Connection.expect("the broker's exit code", 0, process.waitFor());
     }

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The training run of {@code bin/mortise}: {@code FOLDER MESSAGES COMMAND...}. It starts the broker
- * of COMMAND in the empty FOLDER and exchanges MESSAGES in each protocol that listens. A broker
- * that records nothing runs there before, so that the start has data to read. That one has a JVM of
- * its own: with a bundle's classes in two class loaders, JDK 25.0.3 often crashes as it writes the
- * cache.
+ * The training run of {@code bin/mortise}, with the arguments {@code FOLDER MESSAGES COMMAND...}.
+ * Starts a broker with COMMAND in the empty FOLDER and exchanges MESSAGES messages over each
+ * protocol that has a listener. A broker without AOT recording runs there first, so that the
+ * recorded startup has data to read. It uses a separate JVM, because JDK 25.0.3 often crashes while
+ * writing the cache if a bundle's classes are in two class loaders.
  */
 public final class Training {
     private static final int MESSAGES_BEFORE = 100;
 
-    /** The defaults, but written down, so that reading YAML is trained too. */
+    /** The default settings, written out so that YAML parsing is trained too. */
     private static final String CONFIGURATION =
             """
             # Of the training run
@@ -37,7 +37,7 @@ public final class Training {
 
     private Training() {}
 
-    /** Prints a line for each protocol; exit code 1 if a message did not come through. */
+    /** Prints one line per protocol. Exits with code 1 if a message was not delivered. */
     public static void main(String[] arguments) throws InterruptedException {
         List<String> command = List.of(arguments).subList(2, arguments.length);
         try {
@@ -54,7 +54,8 @@ public final class Training {
         List<String> plain =
                 command.stream().filter(word -> !word.startsWith("-XX:AOTCacheOutput=")).toList();
         try (var earlier = new TrainedBroker(plain, folder)) {
-            // Only Kafka: the other protocols are to create their topics and queues in the record.
+            // Only Kafka, because the other protocols should create their topics and queues during
+            // the recorded run.
             speak(
                     "kafka",
                     earlier.awaitPorts(),

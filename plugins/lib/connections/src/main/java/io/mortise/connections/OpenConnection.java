@@ -86,12 +86,12 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     public final void unpause(int reason) {
         if ((pauses & reason) != 0) {
             pauses &= ~reason;
-            resumeReading();
+            readOn();
         }
     }
 
     /**
-     * Clears a pause reason without resuming. The caller must call {@link #resumeReading} later.
+     * Clears a pause reason without resuming. The caller must call {@link #readOn} later.
      */
     protected final void dropPause(int reason) {
         pauses &= ~reason;
@@ -108,7 +108,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     }
 
     /** Called after a pause reason was cleared. Resumes reading if no reason remains. */
-    protected void resumeReading() {
+    protected void readOn() {
         if (pauses == 0) {
             connection.channel().config().setAutoRead(true);
         }
@@ -152,7 +152,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
      * @param expired run when the login expires
      */
     protected final void admit(Admission admission, Runnable expired) {
-        cancelExpiry();
+        forgetExpiry();
         if (admission.runsOut()) {
             expiry =
                     loop.executor()
@@ -161,12 +161,12 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     }
 
     /** Returns true if the login expires unless it is renewed. */
-    public final boolean loginExpires() {
+    public final boolean runsOut() {
         return expiry != null;
     }
 
     /** Cancels the login's expiry. Called when the connection has closed or has logged in again. */
-    protected final void cancelExpiry() {
+    protected final void forgetExpiry() {
         if (expiry != null) {
             expiry.cancel(false);
             expiry = null;

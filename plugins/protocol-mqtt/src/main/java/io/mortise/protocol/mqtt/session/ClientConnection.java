@@ -290,7 +290,7 @@ public final class ClientConnection extends OpenConnection {
     /** Releases all resources after the channel has closed. */
     public void closed() {
         leave(Session.End.ABNORMAL, "the socket was closed without DISCONNECT");
-        cancelExpiry();
+        forgetExpiry();
         outbox().release();
         loop.remove(this);
     }

@@ -176,7 +176,7 @@ final class LoginHandler {
      * accepted, as for RabbitMQ's internal users.
      */
     void onUpdateSecret(ClientConnection connection, ConnectionUpdateSecret method) {
-        if (!connection.loginExpires()) {
+        if (!connection.runsOut()) {
             connection.frames().method(0, new ConnectionUpdateSecretOk());
             return;
         }

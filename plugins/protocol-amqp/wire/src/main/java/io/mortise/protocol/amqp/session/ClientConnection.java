@@ -384,14 +384,14 @@ public final class ClientConnection extends OpenConnection {
         try {
             next.run();
         } finally {
-            resumeReading();
+            readOn();
         }
     }
 
     @Override
-    protected void resumeReading() {
+    protected void readOn() {
         if (state != State.CLOSED) {
-            super.resumeReading();
+            super.readOn();
         }
         if (accepts()) {
             events.readable();
@@ -487,7 +487,7 @@ public final class ClientConnection extends OpenConnection {
             gone = true;
             loop.traffic().count(Event.CONNECTION_CLOSED);
         }
-        cancelExpiry();
+        forgetExpiry();
         outbox().release();
         loop.remove(this);
     }

@@ -132,17 +132,17 @@ final class ConnectorFileTest {
         refused("x: 1\ny: 2\nx: 3").hasMessageContaining("line 3: 'x' is given twice");
         refused("x=1\nx=2").hasMessageContaining("'x' is given twice");
         refused("a.b: 1\na: {b: 2}").hasMessageContaining("'a.b' is given twice");
-        refused("a:\n\tb: 1").hasMessageContaining("line 2: a tab, where YAML allows blanks only");
+        refused("a:\n\tb: 1").hasMessageContaining("line 2: found a tab where YAML allows only spaces");
         refused("keys: ['a,b', c]").hasMessageContaining("a comma separates items");
         refused("keys: [{a: b}]").hasMessageContaining("'keys' must be one value, or a list");
-        refused("{\"x\": 1,\ny}").hasMessageContaining("line 2: this is no JSON");
-        refused("```json\n{}\n```").hasMessageContaining("take such lines out");
+        refused("{\"x\": 1,\ny}").hasMessageContaining("line 2: invalid JSON");
+        refused("```json\n{}\n```").hasMessageContaining("remove these lines");
         refused("x=\"1\"").hasMessageContaining("'x' stands in quotes");
         refused("x:\u00A01").hasMessageContaining("U+00A0");
-        refused("{\"x\": 1} {").hasMessageContaining("line 1: something follows");
-        refused("x: 1\n---\ny: 2").hasMessageContaining("something follows");
+        refused("{\"x\": 1} {").hasMessageContaining("line 1: unexpected content");
+        refused("x: 1\n---\ny: 2").hasMessageContaining("unexpected content");
         refused("x: *y").hasMessageContaining("'*y' needs quotes");
-        refused("[1]").hasMessageContaining("holds no settings");
+        refused("[1]").hasMessageContaining("does not contain settings");
         refused("").hasMessageContaining("is empty");
     }
 }

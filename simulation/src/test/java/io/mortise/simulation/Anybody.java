@@ -4,7 +4,7 @@
 package io.mortise.simulation;
 
 import io.mortise.kernel.delivery.PublishSequence;
-import io.mortise.kernel.delivery.Publishing;
+import io.mortise.kernel.delivery.PublishingClient;
 import io.mortise.spi.Registration;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.Executor;
 
 /** A publishing client for which every operation is allowed. */
-final class Anybody implements Publishing, Security {
+final class Anybody implements PublishingClient, Security {
     private final PublishSequence sequence = new PublishSequence();
 
     @Override

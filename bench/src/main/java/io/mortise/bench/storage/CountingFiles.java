@@ -43,7 +43,7 @@ final class CountingFiles implements FileLayer {
         return forces.sum() - backgroundForces.sum();
     }
 
-    /** From now on the writer waits at its next force, until {@link #goOn}. */
+    /** From now on the writer waits at its next force, until {@link #resume}. */
     void hold() {
         forcing.acquireUninterruptibly();
     }
@@ -52,7 +52,7 @@ final class CountingFiles implements FileLayer {
         return forcing.hasQueuedThreads();
     }
 
-    void goOn() {
+    void resume() {
         forcing.release();
     }
 

@@ -142,7 +142,7 @@ public final class ManyLogs {
         while (sweep.sequenced.getCount() > 0 && sweep.busy.get() == 0) {
             Thread.onSpinWait();
         }
-        bed.files.goOn();
+        bed.files.resume();
         finish(waits);
         sweep.heldForces = 1; // was not this sweep's
         return finish(sweep);

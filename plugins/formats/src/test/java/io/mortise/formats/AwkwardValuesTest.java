@@ -15,7 +15,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.TextFormat;
 
 import io.mortise.connector.testing.AwkwardValues;
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 import io.mortise.spi.connector.RecordFormat;
 
 import org.junit.jupiter.api.Test;
@@ -169,8 +169,8 @@ class AwkwardValuesTest {
 
     @Test
     void overlongUtf8IsRejectedAndUtf16IsStillRead() {
-        assertThatThrownBy(() -> Json.read(AwkwardValues.overlongJson()))
+        assertThatThrownBy(() -> FormatJson.read(AwkwardValues.overlongJson()))
                 .hasMessageContaining("Invalid UTF-8");
-        assertThat(Json.read("\"Á\"".getBytes(UTF_16)).asText()).isEqualTo("Á");
+        assertThat(FormatJson.read("\"Á\"".getBytes(UTF_16)).asText()).isEqualTo("Á");
     }
 }

@@ -135,7 +135,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     /** Registers a started plugin that provides a sink through the SPI of 0.3. */
     public Registration register(
             String pluginId, SinkConnectorProvider provider, PluginContext context) {
-        return register(pluginId, new EarlierSinks(provider), context);
+        return register(pluginId, new LegacySinkAdapter(provider), context);
     }
 
     /** Stops a plugin's tasks, unless another version has replaced it and already owns them. */
@@ -222,7 +222,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     }
 
     private TaskGroup group(ConnectorDefinition definition, ConnectorPlugin plugin, Runnable anew) {
-        DefinitionCheck.Sound sound = checks.require(plugin, definition);
+        DefinitionCheck.ValidDefinition sound = checks.require(plugin, definition);
         return new TaskGroup(
                 definition,
                 sound.connector(),
@@ -265,7 +265,7 @@ public final class ConnectorRuntime implements AutoCloseable {
 
     /** Returns the name of a connector's dead-letter topic, or null if it has none. */
     public static @Nullable String deadLetterTopic(ConnectorDefinition definition) {
-        return DeadLetters.topic(definition);
+        return DeadLetterWriter.topic(definition);
     }
 
     private void check(ConnectorDefinition definition) {

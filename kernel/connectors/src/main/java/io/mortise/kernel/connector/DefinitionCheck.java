@@ -31,7 +31,7 @@ final class DefinitionCheck {
     }
 
     /** A definition that passed validation. */
-    record Sound(Connector connector, ConnectorSettings.Checked settings) {}
+    record ValidDefinition(Connector connector, ConnectorSettings.Checked settings) {}
 
     /**
      * Validates a definition that is about to be stored, including its formats and transforms. A
@@ -39,8 +39,8 @@ final class DefinitionCheck {
      *
      * @throws RefusedException if the definition is invalid, listing the errors
      */
-    Sound requireNew(ConnectorPlugin plugin, ConnectorDefinition definition) {
-        Sound sound = require(plugin, definition);
+    ValidDefinition requireNew(ConnectorPlugin plugin, ConnectorDefinition definition) {
+        ValidDefinition sound = require(plugin, definition);
         List<SettingFault> faults = conversionFaults(plugin, sound.settings());
         if (!faults.isEmpty()) {
             throw refused(definition, faults);
@@ -60,7 +60,7 @@ final class DefinitionCheck {
      *
      * @throws RefusedException if the definition is invalid, listing the errors
      */
-    Sound require(ConnectorPlugin plugin, ConnectorDefinition definition) {
+    ValidDefinition require(ConnectorPlugin plugin, ConnectorDefinition definition) {
         return PluginCall.call(
                 plugin.context(),
                 Redaction.NONE,
@@ -71,7 +71,7 @@ final class DefinitionCheck {
                     if (!faults.isEmpty()) {
                         throw refused(definition, faults);
                     }
-                    return new Sound(connector, checked);
+                    return new ValidDefinition(connector, checked);
                 });
     }
 
@@ -93,7 +93,7 @@ final class DefinitionCheck {
             ConnectorDefinition definition,
             ConnectorSettings.Checked checked) {
         List<SettingFault> faults = new ArrayList<>(checked.faults());
-        faults.addAll(DeadLetters.faults(definition));
+        faults.addAll(DeadLetterWriter.faults(definition));
         if (connector instanceof SinkConnector) {
             faults.addAll(SinkTopics.faults(definition, checked.broker()));
             faults.addAll(SinkSelection.faults(definition.topics(), checked.broker()));

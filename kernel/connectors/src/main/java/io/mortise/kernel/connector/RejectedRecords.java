@@ -24,7 +24,7 @@ final class RejectedRecords implements StagedRejections {
 
     private static final int SHOWN = 5;
 
-    private final @Nullable DeadLetters letters;
+    private final @Nullable DeadLetterWriter letters;
     private final Clock clock;
     private final Redaction redaction;
     private final TaskCounts counts;
@@ -35,7 +35,7 @@ final class RejectedRecords implements StagedRejections {
      *
      * @param letters the dead-letter writer, or null if the connector has no dead-letter topic
      */
-    RejectedRecords(@Nullable DeadLetters letters, TaskGroup group, TaskCounts counts) {
+    RejectedRecords(@Nullable DeadLetterWriter letters, TaskGroup group, TaskCounts counts) {
         this.letters = letters;
         this.clock = group.plugin().clock();
         this.redaction = group.settings().redaction();

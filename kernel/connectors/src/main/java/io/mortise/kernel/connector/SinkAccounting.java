@@ -63,7 +63,7 @@ final class SinkAccounting implements StagedRejections {
 
     /** Counts records that are stored, except for the rejected ones among them. */
     void stored(List<SinkRecord> records) {
-        progress.counts().carried(removeRejected(records).size());
+        progress.counts().written(removeRejected(records).size());
     }
 
     /** Remembers records that the task may still hold in memory. */
@@ -115,7 +115,7 @@ final class SinkAccounting implements StagedRejections {
                 }
             }
         }
-        progress.counts().carried(stored);
+        progress.counts().written(stored);
     }
 
     /** Forgets the buffered records, which a restarted task receives again. */

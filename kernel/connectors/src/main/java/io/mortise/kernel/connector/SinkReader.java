@@ -51,7 +51,7 @@ final class SinkReader {
     private final HeaderCursor headers = new HeaderCursor();
     private final Decompressor decompressor =
             new Decompressor(ByteBufAllocator.DEFAULT, MAX_DECOMPRESSED_BYTES);
-    private final @Nullable DeadLetters letters;
+    private final @Nullable DeadLetterWriter letters;
     private final SinkPartition name;
     private final @Nullable SinkSelection selection;
 
@@ -86,7 +86,7 @@ final class SinkReader {
             boolean byOffset,
             Scheduler scheduler,
             LogPosition position,
-            @Nullable DeadLetters letters) {
+            @Nullable DeadLetterWriter letters) {
         this(partition, byOffset, scheduler, position, letters, null, FETCH_BYTES);
     }
 
@@ -95,7 +95,7 @@ final class SinkReader {
             boolean byOffset,
             Scheduler scheduler,
             LogPosition position,
-            @Nullable DeadLetters letters,
+            @Nullable DeadLetterWriter letters,
             @Nullable SinkSelection selection,
             int fetchBytes) {
         this.selection = selection;

@@ -95,7 +95,7 @@ final class SinkReaders implements AutoCloseable {
     List<SinkReader> add(
             List<Partition> partitions,
             Map<SinkPartition, LogPosition> positions,
-            @Nullable DeadLetters of) {
+            @Nullable DeadLetterWriter of) {
         List<SinkReader> added = new ArrayList<>();
         Map<Object, List<SinkReader>> together = new LinkedHashMap<>();
         int fetchBytes =

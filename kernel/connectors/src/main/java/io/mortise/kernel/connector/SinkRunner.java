@@ -20,7 +20,7 @@ final class SinkRunner implements TaskRunner {
     private final int index;
     private final SinkConnector connector;
     private final TaskThread thread;
-    private final @Nullable DeadLetters letters;
+    private final @Nullable DeadLetterWriter letters;
     private final SinkProgress progress;
 
     SinkRunner(TaskGroup group, int index, SinkConnector connector) {
@@ -28,7 +28,7 @@ final class SinkRunner implements TaskRunner {
         this.index = index;
         this.connector = connector;
         this.thread = group.thread(index);
-        this.letters = DeadLetters.of(group, index);
+        this.letters = DeadLetterWriter.of(group, index);
         TaskCounts counts = group.counts(index);
         this.progress = new SinkProgress(counts, new RejectedRecords(letters, group, counts));
         group.showLag(index, progress::lag);
@@ -78,7 +78,7 @@ final class SinkRunner implements TaskRunner {
                 thread.state(),
                 thread.attempts(),
                 thread.lastError(),
-                progress.counts().carried(),
+                progress.counts().written(),
                 progress.counts().rejected(),
                 progress.rejected().newest(),
                 lag);

@@ -5,7 +5,7 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.convert.Conversion;
-import io.mortise.kernel.connector.convert.UnfitRecordException;
+import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.transform.MqttFields;
 import io.mortise.kernel.routing.AddressBuffer;
@@ -146,7 +146,7 @@ final class SinkSelection {
         }
         try {
             return conversion.toSink(selected) == null ? null : selected;
-        } catch (UnfitRecordException needsValue) {
+        } catch (RecordConversionException needsValue) {
             return null;
         }
     }

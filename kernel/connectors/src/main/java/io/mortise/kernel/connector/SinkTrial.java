@@ -5,7 +5,7 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.convert.Conversion;
-import io.mortise.kernel.connector.convert.UnfitRecordException;
+import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
@@ -107,7 +107,7 @@ public final class SinkTrial {
                 } else {
                     converted.add(record);
                 }
-            } catch (UnfitRecordException e) {
+            } catch (RecordConversionException e) {
                 withheld.put(i, RecordPreview.rejected(String.valueOf(e.getMessage())));
             }
         }

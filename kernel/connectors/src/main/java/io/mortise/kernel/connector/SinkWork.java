@@ -41,12 +41,12 @@ final class SinkWork implements TaskThread.Work {
     private final ConnectorDefinition definition;
     private final HostedTaskContext context;
     private final TaskThread thread;
-    private final @Nullable DeadLetters letters;
+    private final @Nullable DeadLetterWriter letters;
     private final SinkProgress progress;
     private final SinkAccounting accounting;
     private final SinkTask task;
     private final SinkConversion conversion;
-    private final SinkShare share;
+    private final SinkAssignment share;
 
     /** The positions in the broker, or null if the external system stores them. */
     private final @Nullable SinkPositions kept;
@@ -74,7 +74,7 @@ final class SinkWork implements TaskThread.Work {
             SinkConnector connector,
             HostedTaskContext context,
             TaskThread thread,
-            @Nullable DeadLetters letters,
+            @Nullable DeadLetterWriter letters,
             SinkProgress progress) {
         this.group = group;
         this.definition = group.definition();
@@ -84,7 +84,7 @@ final class SinkWork implements TaskThread.Work {
         this.progress = progress;
         this.accounting = new SinkAccounting(progress);
         this.share =
-                new SinkShare(
+                new SinkAssignment(
                         group.sinkTopics(),
                         context.index(),
                         context.count(),
@@ -104,7 +104,7 @@ final class SinkWork implements TaskThread.Work {
 
     @Override
     public void run() throws Exception {
-        SinkShare.Found found = share.look();
+        SinkAssignment.Found found = share.look();
         while (found.opening() || found.partitions().isEmpty()) {
             if (thread.stopping()) {
                 return;

@@ -24,7 +24,7 @@ final class SourceRunner implements TaskRunner {
         this.connector = connector;
         this.thread = group.thread(index);
         this.counts = group.counts(index);
-        this.rejected = new RejectedRecords(DeadLetters.of(group, index), group, counts);
+        this.rejected = new RejectedRecords(DeadLetterWriter.of(group, index), group, counts);
     }
 
     @Override
@@ -56,7 +56,7 @@ final class SourceRunner implements TaskRunner {
                 thread.state(),
                 thread.attempts(),
                 thread.lastError(),
-                counts.carried(),
+                counts.written(),
                 counts.rejected(),
                 rejected.newest(),
                 List.of());

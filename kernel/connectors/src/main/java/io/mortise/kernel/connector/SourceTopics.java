@@ -43,10 +43,10 @@ final class SourceTopics {
     private int keyless;
 
     /** Thrown if a record cannot be written to any partition. */
-    static final class MisfitException extends Exception {
+    static final class UnroutableRecordException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        MisfitException(String why) {
+        UnroutableRecordException(String why) {
             super(why, null, false, false);
         }
     }
@@ -88,7 +88,7 @@ final class SourceTopics {
      * @throws MisfitException if no partition can accept the record
      * @throws RefusedException if the partition cannot be determined at present
      */
-    TransactionalPartition place(SourceRecord record) throws MisfitException, InterruptedException {
+    TransactionalPartition place(SourceRecord record) throws UnroutableRecordException, InterruptedException {
         Topic topic = last;
         if (topic == null || !topic.name().equals(record.topic())) {
             topic = topic(record.topic());
@@ -107,7 +107,7 @@ final class SourceTopics {
         }
         int bytes = record.value() == null ? 0 : record.value().length;
         if (bytes > partition.maxPayloadBytes()) {
-            throw new MisfitException(
+            throw new UnroutableRecordException(
                     "its value has "
                             + bytes
                             + " bytes, and max.message.bytes of the topic is "
@@ -116,10 +116,10 @@ final class SourceTopics {
         return partition;
     }
 
-    private int index(SourceRecord record, Topic topic) throws MisfitException {
+    private int index(SourceRecord record, Topic topic) throws UnroutableRecordException {
         int count = topic.partitionCount();
         if (record.partition() >= count) {
-            throw new MisfitException(
+            throw new UnroutableRecordException(
                     "the record is for partition "
                             + record.partition()
                             + ", but the topic's partition count is "
@@ -136,9 +136,9 @@ final class SourceTopics {
         return Murmur2.partition(key, 0, key.length, topic.partitionCount());
     }
 
-    private Topic topic(String name) throws MisfitException, InterruptedException {
+    private Topic topic(String name) throws UnroutableRecordException, InterruptedException {
         if (!allowed.isEmpty() && allowed.stream().noneMatch(it -> matches(it, name))) {
-            throw new MisfitException(
+            throw new UnroutableRecordException(
                     "the connector may write to " + String.join(", ", allowed) + " only");
         }
         Topic found = topics.find(tenant, name);
@@ -146,7 +146,7 @@ final class SourceTopics {
             found = create(name);
         }
         if (found.internal()) {
-            throw new MisfitException("the topic is internal to the broker");
+            throw new UnroutableRecordException("the topic is internal to the broker");
         }
         return found;
     }
@@ -167,9 +167,9 @@ final class SourceTopics {
         return topics.create(new TopicSpec(tenant, name, count, config, false));
     }
 
-    private Topic create(String name) throws MisfitException, InterruptedException {
+    private Topic create(String name) throws UnroutableRecordException, InterruptedException {
         if (!TopicNames.legal(name)) {
-            throw new MisfitException("the topic name is invalid");
+            throw new UnroutableRecordException("the topic name is invalid");
         }
         try {
             Topic created = TaskGroup.await(asked(name));
@@ -181,7 +181,7 @@ final class SourceTopics {
                 return others; // Another task created it first.
             }
             if (refused.refusal().remedy() == Remedy.FIX_REQUEST) {
-                throw new MisfitException(refused.refusal().message());
+                throw new UnroutableRecordException(refused.refusal().message());
             }
             throw refused;
         }

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import io.mortise.kernel.connector.SourceTopics.MisfitException;
+import io.mortise.kernel.connector.SourceTopics.UnroutableRecordException;
 import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.Stage;
-import io.mortise.kernel.connector.convert.UnfitRecordException;
+import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.position.Transaction;
@@ -156,7 +156,7 @@ final class SourceWork implements TaskThread.Work {
         if (!carried.isEmpty()) {
             AppendedOffsets offsets = thread.call(() -> write(made, places));
             int passedOver = misfits.values().stream().mapToInt(List::size).sum();
-            counts.carried(carried.size() - (stop ? 0 : passedOver));
+            counts.written(carried.size() - (stop ? 0 : passedOver));
             thread.call(
                     () -> {
                         task.committed(carried, () -> offsets.places(places));
@@ -194,9 +194,9 @@ final class SourceWork implements TaskThread.Work {
                 SourceRecord converted = conversion.toTopic(record);
                 places.add(converted == null ? null : topics.place(converted));
                 made.add(converted == null ? record : converted);
-            } catch (MisfitException | UnfitRecordException misfit) {
+            } catch (UnroutableRecordException | RecordConversionException misfit) {
                 Stage stage =
-                        misfit instanceof UnfitRecordException unfit
+                        misfit instanceof RecordConversionException unfit
                                 ? unfit.stage()
                                 : Stage.KAFKA_PRODUCE;
                 misfits.computeIfAbsent(stage, first -> new ArrayList<>())

@@ -5,7 +5,7 @@ package io.mortise.kernel.connector;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 
-import io.mortise.kernel.connector.DeadLetters.Place;
+import io.mortise.kernel.connector.DeadLetterWriter.Place;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
@@ -54,7 +54,7 @@ final class SupersededLetters {
 
     /** Rejects the superseded letters among the records, and returns the other records. */
     List<SinkRecord> reject(
-            List<SinkRecord> records, DeadLetters deadLetters, Rejections rejections)
+            List<SinkRecord> records, DeadLetterWriter deadLetters, Rejections rejections)
             throws RetriableException, IOException, InterruptedException {
         for (int i = 0; i < records.size(); i++) {
             Place place = deadLetters.originalPlace(records.get(i));

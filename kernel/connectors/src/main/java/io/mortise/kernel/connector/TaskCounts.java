@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts a task's records for its status and for the broker's metrics. Thread-safe. */
 final class TaskCounts {
-    private final AtomicLong carried = new AtomicLong();
+    private final AtomicLong written = new AtomicLong();
     private final AtomicLong rejected = new AtomicLong();
     private final Counter allCarried;
     private final Counter allRejected;
@@ -33,8 +33,8 @@ final class TaskCounts {
     }
 
     /** Counts records that were written to the external system or, by a source, to topics. */
-    void carried(long records) {
-        carried.addAndGet(records);
+    void written(long records) {
+        written.addAndGet(records);
         allCarried.add(records);
     }
 
@@ -45,8 +45,8 @@ final class TaskCounts {
     }
 
     /** Returns the number of records written since the task started. */
-    long carried() {
-        return carried.get();
+    long written() {
+        return written.get();
     }
 
     /** Returns the number of records rejected since the task started. */

@@ -35,7 +35,7 @@ final class TaskThread {
 
     private final String name;
     private final PluginContext plugin;
-    private final RetryRules rules;
+    private final RetryPolicy rules;
     private final Redaction redaction;
     private final Semaphore wake = new Semaphore(0);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -70,7 +70,7 @@ final class TaskThread {
          * {@link #succeeded} after each successful exchange with the external system.
          *
          * @throws Exception if the plugin's task fails. A {@link RetriableException} is retried as
-         *     long as the {@link RetryRules} allow, and a retriable {@link RefusedException} from
+         *     long as the {@link RetryPolicy} allow, and a retriable {@link RefusedException} from
          *     the broker is retried indefinitely.
          */
         void run() throws Exception;
@@ -95,7 +95,7 @@ final class TaskThread {
      * @param name identifies the connector and task in log messages
      * @param redaction removes secrets from the task's error messages
      */
-    TaskThread(String name, PluginContext plugin, RetryRules rules, Redaction redaction) {
+    TaskThread(String name, PluginContext plugin, RetryPolicy rules, Redaction redaction) {
         this.name = name;
         this.plugin = plugin;
         this.rules = rules;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps a client whose publishes the protocol has already authorized against rules for other
  * resources, so that topic rules are not checked.
  */
-record AuthorizedPublishing(Publishing client) implements Publishing {
+record AuthorizedPublishing(PublishingClient client) implements PublishingClient {
     @Override
     public Principal principal() {
         return client.principal();

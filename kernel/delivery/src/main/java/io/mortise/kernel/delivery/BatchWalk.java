@@ -43,7 +43,7 @@ final class BatchWalk {
     }
 
     /** The action that a walk takes for a batch. */
-    enum Verdict {
+    enum BatchAction {
         SHOW,
         PASS,
         /** Ends the walk before the batch. */
@@ -53,8 +53,8 @@ final class BatchWalk {
     /** Receives the messages of a walk in order. */
     interface Visitor {
         /** Returns the action to take for the batch at {@code index}. */
-        default Verdict meets(Source source, ByteBuf batch, int index) {
-            return source.messages.holds(batch, index) ? Verdict.SHOW : Verdict.PASS;
+        default BatchAction classify(Source source, ByteBuf batch, int index) {
+            return source.messages.holds(batch, index) ? BatchAction.SHOW : BatchAction.PASS;
         }
 
         /** Visits a record, and returns false to end the walk before this record. */
@@ -173,9 +173,9 @@ final class BatchWalk {
         if (end <= first(from, choice)) {
             return -1;
         }
-        Verdict verdict = visitor.meets(source, bytes, index);
-        if (verdict != Verdict.SHOW) {
-            return verdict == Verdict.PASS
+        BatchAction verdict = visitor.classify(source, bytes, index);
+        if (verdict != BatchAction.SHOW) {
+            return verdict == BatchAction.PASS
                     ? -1
                     : Math.max(from, BatchFormat.baseOffset(bytes, index));
         }

@@ -79,8 +79,8 @@ public final class BlockingCursor implements LogCursor.Reader {
      */
     public FetchedBatches read() {
         answer = new CompletableFuture<>();
-        cursor.passOverGone(position);
-        goOn();
+        cursor.skipDeleted(position);
+        resume();
         try {
             return answer.join();
         } catch (CompletionException failed) {
@@ -96,7 +96,7 @@ public final class BlockingCursor implements LogCursor.Reader {
     }
 
     @Override
-    public void goOn() {
+    public void resume() {
         FetchedBatches cached = cursor.read(position, fetchBytes);
         if (cached != null) {
             answer.complete(cached);
@@ -115,7 +115,7 @@ public final class BlockingCursor implements LogCursor.Reader {
     }
 
     @Override
-    public boolean givesUp(Refusal refusal) {
+    public boolean onReadFailure(Refusal refusal) {
         answer.completeExceptionally(new RefusedException(refusal));
         return true;
     }

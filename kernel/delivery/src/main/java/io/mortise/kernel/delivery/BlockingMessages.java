@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.delivery;
 
-import io.mortise.kernel.delivery.BatchWalk.Verdict;
+import io.mortise.kernel.delivery.BatchWalk.BatchAction;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.FetchedBatches;
@@ -149,25 +149,25 @@ public final class BlockingMessages {
             ByteBuf bytes = ((FetchedBatches.Memory) part).bytes();
             int index = bytes.readerIndex();
             for (; index < bytes.writerIndex(); index += BatchFormat.sizeBytes(bytes, index)) {
-                Verdict verdict = meets(bytes, index, from);
-                if (verdict == Verdict.STOP) {
+                BatchAction verdict = meets(bytes, index, from);
+                if (verdict == BatchAction.STOP) {
                     return Math.max(from, BatchFormat.baseOffset(bytes, index));
-                } else if (verdict == Verdict.SHOW) {
-                    visitor.batch(bytes, index, from, order.back() ? order.offset() : -1);
+                } else if (verdict == BatchAction.SHOW) {
+                    visitor.batch(bytes, index, from, order.isRewound() ? order.offset() : -1);
                 }
             }
         }
         return Math.max(from, batches.nextOffset());
     }
 
-    private Verdict meets(ByteBuf bytes, int index, long from) {
+    private BatchAction meets(ByteBuf bytes, int index, long from) {
         if (BatchFormat.nextOffset(bytes, index) <= from) {
-            return Verdict.PASS;
+            return BatchAction.PASS;
         }
         leaderEpoch = Math.max(leaderEpoch, BatchFormat.leaderEpoch(bytes, index));
         if (byOffset) {
-            return messages.holds(bytes, index) ? Verdict.SHOW : Verdict.PASS;
+            return messages.holds(bytes, index) ? BatchAction.SHOW : BatchAction.PASS;
         }
-        return order.meets(bytes, index, Long.MAX_VALUE);
+        return order.classify(bytes, index, Long.MAX_VALUE);
     }
 }

@@ -57,7 +57,7 @@ public final class BrokerMessages implements Messages {
         Topic topic = topics.find(PartitionKey.of(partition).topic());
         TenantId tenant = topic == null ? TenantId.DEFAULT : topic.tenant();
         LoopContext context = contexts.acquire(tenant, loop);
-        return new OwnPlaceReader(
+        return new OffsetOrderReader(
                 context.delivery,
                 partition,
                 offset,

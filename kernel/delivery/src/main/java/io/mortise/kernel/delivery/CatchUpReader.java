@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
-import io.mortise.kernel.delivery.BatchWalk.Verdict;
+import io.mortise.kernel.delivery.BatchWalk.BatchAction;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.postings.Selection;
 import io.mortise.spi.broker.FetchedBatches;
@@ -32,21 +32,21 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     }
 
     /** The session that receives the messages. */
-    public interface Taker extends Subscriber {
+    public interface Receiver extends Subscriber {
         /** Offers the next message to the session. */
         Outcome take(CatchUpReader reader, RecordView record, Target target);
 
         /** Reports the number of offsets that were lost to retention or damage before delivery. */
-        void overtaken(long offsets);
+        void onOffsetsLost(long offsets);
 
         /** Called when a read has completed and the next step can run. */
-        void goOn();
+        void proceed();
     }
 
-    private final Taker taker;
+    private final Receiver taker;
     private final Feed feed;
     private final LogCursor cursor;
-    private final CutWatch cuts;
+    private final TruncationDetector cuts;
     private final BatchWalk.Bookmark bookmark = new BatchWalk.Bookmark();
 
     private final BatchWalk.Choice wantedOnly = this::nextWanted;
@@ -78,15 +78,15 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
      * @param from the position up to which all records have been processed
      * @param qos0Next the offset below which QoS 0 messages were delivered early or missed
      */
-    public CatchUpReader(Taker taker, Feed feed, LogPosition from, long qos0Next) {
+    public CatchUpReader(Receiver taker, Feed feed, LogPosition from, long qos0Next) {
         this(taker, feed, new CommitOrder(from), qos0Next);
     }
 
-    private CatchUpReader(Taker taker, Feed feed, CommitOrder order, long qos0Next) {
+    private CatchUpReader(Receiver taker, Feed feed, CommitOrder order, long qos0Next) {
         this.taker = taker;
         this.feed = feed;
         this.cursor = new LogCursor(feed.owner(), feed.partition(), Visibility.COMMITTED, this);
-        this.cuts = new CutWatch(feed.partition());
+        this.cuts = new TruncationDetector(feed.partition());
         this.order = order;
         this.qos0Next = qos0Next;
     }
@@ -97,7 +97,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
      * @param from the position before that record, or the feed's own position if the record is
      *     offered before it is durable
      */
-    public static CatchUpReader leaving(Taker taker, Feed feed, LogPosition from, long qos0Next) {
+    public static CatchUpReader leaving(Receiver taker, Feed feed, LogPosition from, long qos0Next) {
         return new CatchUpReader(taker, feed, feed.fork(from), qos0Next);
     }
 
@@ -125,7 +125,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     }
 
     /** Sets the offsets to skip because their delivery completed out of order. */
-    public void passOver(Set<Long> offsets) {
+    public void skipOffsets(Set<Long> offsets) {
         finished = new HashSet<>(offsets);
     }
 
@@ -176,7 +176,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
             return false;
         }
         followCut();
-        cursor.passOverGone(order.next());
+        cursor.skipDeleted(order.next());
         if (next() < feed.committed()) {
             return visibleStep();
         }
@@ -190,7 +190,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     /** Skips the records that the postings in memory already rule out. Reads nothing. */
     public void skipUnwanted() {
         followCut();
-        cursor.passOverGone(order.next());
+        cursor.skipDeleted(order.next());
         if (next() < Math.min(feed.committed(), feed.visibleEnd())
                 && select()
                 && !order.inTransaction()) {
@@ -206,7 +206,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         return order.inTransaction() || next() == feed.committed() && feed.inTransaction();
     }
 
-    /** Returns true while a read is in progress. {@link Taker#goOn} is called when it completes. */
+    /** Returns true while a read is in progress. {@link Receiver#proceed} is called when it completes. */
     @Override
     public boolean reading() {
         return asking || cursor.reading();
@@ -219,21 +219,21 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     public void lost(long from, long to) {
         long lost = order.lose(Math.min(to, feed.committed())); // the feed skips the remainder
         if (lost > 0) {
-            taker.overtaken(lost);
+            taker.onOffsetsLost(lost);
         }
     }
 
     @Override
-    public void goOn() {
+    public void proceed() {
         if (!ended) {
-            taker.goOn();
+            taker.proceed();
         }
     }
 
     /** Rewinds after a log truncation: the reader may have started at a non-durable offset. */
     private void followCut() {
         long end = cuts.cut();
-        order.cut(end);
+        order.truncateTo(end);
         qos0Next = Math.min(qos0Next, end);
     }
 
@@ -250,7 +250,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
             if (next() == feed.committed()) {
                 return next() > before;
             }
-            if (findOut()) {
+            if (requestIndexing()) {
                 return false;
             }
             bytes = LogReader.stepBytes(next(), nextWanted(next() + 1), bytes);
@@ -288,7 +288,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     }
 
     /** Requests indexing if it is worthwhile, and returns true if the reader must wait for it. */
-    private boolean findOut() {
+    private boolean requestIndexing() {
         Selection known = selection;
         long next = next();
         boolean pays =
@@ -311,7 +311,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     private void foundOut() {
         asking = false;
         if (!ended) {
-            taker.goOn();
+            taker.proceed();
         }
     }
 
@@ -352,7 +352,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     public void loaded(FetchedBatches batches) {
         if (feed.closed()) {
             batches.close();
-            goOn();
+            proceed();
             return;
         }
         select(); // a filter may have been added during the read
@@ -360,7 +360,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         boolean moved = show(batches);
         feed.owner().endRun();
         if (moved || !stopped) {
-            taker.goOn(); // otherwise the event that the session waits for resumes the reader
+            taker.proceed(); // otherwise the event that the session waits for resumes the reader
         }
     }
 
@@ -382,7 +382,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
 
     private @Nullable Target wanted(RecordView record) {
         boolean handedOut = record.publishedQos() == 0 && record.visibleAt() < qos0Next;
-        boolean over = record.expired() && !taker.judgesLifetimes();
+        boolean over = record.expired() && !taker.handlesExpiry();
         if (handedOut || over || finished.contains(record.offset())) {
             return null;
         }
@@ -436,10 +436,10 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     /** Visits the records that the feed has already offered. */
     private final class Visible implements BatchWalk.Visitor {
         @Override
-        public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
-            Verdict verdict = order.meets(batch, index, limit);
+        public BatchAction classify(BatchWalk.Source of, ByteBuf batch, int index) {
+            BatchAction verdict = order.classify(batch, index, limit);
             return order.postponed(verdict, batch, index) && feed.owner().readsUncommitted(taker)
-                    ? Verdict.SHOW
+                    ? BatchAction.SHOW
                     : verdict;
         }
 

@@ -14,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * Publishes for one client, with or without a session. Tracks the client's backpressure, and
  * detects when all its messages have been assigned offsets. Confined to the client's event loop.
  */
-public final class ClientPublisher implements Publishing {
+public final class ClientPublisher implements PublishingClient {
     private final LoopContext context;
     private final Client client;
     private final PublishSequence sequence = new PublishSequence();
-    private @Nullable Publishing authorized;
+    private @Nullable PublishingClient authorized;
     private @Nullable Runnable settled;
     private int stalls;
 
     /** The publishing client. */
     public interface Client extends Security.Client {
-        /** See {@link Publishing#origin}. */
+        /** See {@link PublishingClient#origin}. */
         default byte @Nullable [] origin() {
             return null;
         }
@@ -49,7 +49,7 @@ public final class ClientPublisher implements Publishing {
 
     /** See {@link io.mortise.spi.broker.Publisher#publishAuthorized}. */
     public void publishAuthorized(Message message, PublishCallback callback) {
-        Publishing who = authorized;
+        PublishingClient who = authorized;
         if (who == null) {
             who = new AuthorizedPublishing(this);
             authorized = who;
@@ -103,7 +103,7 @@ public final class ClientPublisher implements Publishing {
 
     private void settle() {
         Runnable then = settled;
-        Publishing other = authorized;
+        PublishingClient other = authorized;
         if (then != null && other != null) {
             context.turn.settle(this, () -> context.turn.settle(other, then));
         } else if (then != null) {

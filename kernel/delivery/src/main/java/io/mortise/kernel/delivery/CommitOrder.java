@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.delivery;
 
-import io.mortise.kernel.delivery.BatchWalk.Verdict;
+import io.mortise.kernel.delivery.BatchWalk.BatchAction;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.broker.FetchedBatches;
@@ -93,7 +93,7 @@ final class CommitOrder {
     }
 
     /** Returns true if the reader has rewound, so that {@link #next} is inside a transaction. */
-    boolean back() {
+    boolean isRewound() {
         return inside != null;
     }
 
@@ -123,18 +123,18 @@ final class CommitOrder {
      *
      * @param limit the offset from which a transactional batch or marker ends the walk
      */
-    Verdict meets(ByteBuf bytes, int index, long limit) {
+    BatchAction classify(ByteBuf bytes, int index, long limit) {
         Commit commit = inside;
         if (commit != null) {
             return meetsInside(commit, bytes, index);
         }
         usedBytes += BatchFormat.sizeBytes(bytes, index);
-        if (!MessageBatches.special(bytes, index)) {
-            return Verdict.SHOW;
+        if (!MessageBatches.isTransactionalOrControl(bytes, index)) {
+            return BatchAction.SHOW;
         }
         long base = BatchFormat.baseOffset(bytes, index);
         if (base >= limit) {
-            return Verdict.STOP;
+            return BatchAction.STOP;
         }
         if (BatchFormat.control(bytes, index)) {
             return meetsMarker(base, bytes, index);
@@ -144,23 +144,23 @@ final class CommitOrder {
         }
         passed.computeIfAbsent(BatchFormat.producerId(bytes, index), any -> new BatchRanges())
                 .add(base, BatchFormat.nextOffset(bytes, index));
-        return Verdict.PASS;
+        return BatchAction.PASS;
     }
 
     /**
-     * Returns true if a verdict of {@link #meets} has postponed a batch until its transaction
+     * Returns true if a verdict of {@link #classify} has postponed a batch until its transaction
      * commits.
      */
-    boolean postponed(Verdict verdict, ByteBuf bytes, int index) {
-        return verdict == Verdict.PASS && inside == null && !BatchFormat.control(bytes, index);
+    boolean postponed(BatchAction verdict, ByteBuf bytes, int index) {
+        return verdict == BatchAction.PASS && inside == null && !BatchFormat.control(bytes, index);
     }
 
-    private Verdict meetsMarker(long base, ByteBuf bytes, int index) {
+    private BatchAction meetsMarker(long base, ByteBuf bytes, int index) {
         long producerId = BatchFormat.producerId(bytes, index);
         TransactionMarker marker = TransactionMarker.read(bytes, index);
         if (marker == null || !marker.commit()) {
             forget(producerId);
-            return Verdict.PASS;
+            return BatchAction.PASS;
         }
         long first = TransactionMarker.firstOffset(bytes, index);
         if (first == TransactionMarker.NO_FIRST_OFFSET) {
@@ -169,13 +169,13 @@ final class CommitOrder {
             first = inTransaction() && base == offset ? within : passedFrom;
         }
         met = new Commit(base, producerId, first);
-        return Verdict.STOP;
+        return BatchAction.STOP;
     }
 
-    private Verdict meetsInside(Commit commit, ByteBuf bytes, int index) {
+    private BatchAction meetsInside(Commit commit, ByteBuf bytes, int index) {
         long base = BatchFormat.baseOffset(bytes, index);
         if (base >= offset) {
-            return Verdict.STOP;
+            return BatchAction.STOP;
         }
         boolean own =
                 BatchFormat.producerId(bytes, index) == commit.producerId
@@ -184,7 +184,7 @@ final class CommitOrder {
         if (own || nextOf(commit, base) == base) {
             usedBytes += BatchFormat.sizeBytes(bytes, index);
         }
-        return own ? Verdict.SHOW : Verdict.PASS;
+        return own ? BatchAction.SHOW : BatchAction.PASS;
     }
 
     /** Returns the first offset at or after {@code from} that may belong to the transaction. */
@@ -265,7 +265,7 @@ final class CommitOrder {
      * Rewinds after the log was truncated to {@code end}. {@link Long#MAX_VALUE} means no
      * truncation.
      */
-    void cut(long end) {
+    void truncateTo(long end) {
         if (end <= offset) {
             offset = end;
             within = LogPosition.OUTSIDE;

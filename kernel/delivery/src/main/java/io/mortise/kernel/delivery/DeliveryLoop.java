@@ -33,7 +33,7 @@ public final class DeliveryLoop {
     private final TenantId tenant;
     private final LoopTurn turn;
     private final Visibility sees;
-    private final SubscriptionIndex<Bound, Match> index =
+    private final SubscriptionIndex<SubscriberFilter, Match> index =
             new SubscriptionIndex<>(Match::of, CACHED_MATCHES);
     private final BatchWalk walk = new BatchWalk();
     private final LogReader reader;
@@ -158,18 +158,18 @@ public final class DeliveryLoop {
     }
 
     /** Adds a session's subscription, which takes effect immediately. */
-    public Bound subscribe(ClientSubscriber subscriber, Subscription subscription) {
-        return add(new Bound(subscriber, subscription.filter(), subscription));
+    public SubscriberFilter subscribe(ClientSubscriber subscriber, Subscription subscription) {
+        return add(new SubscriberFilter(subscriber, subscription.filter(), subscription));
     }
 
     /**
      * Adds a filter for a subscriber that is not a session. The filter takes effect immediately.
      */
-    public Bound subscribe(Subscriber subscriber, AddressFilter filter) {
-        return add(new Bound(subscriber, filter, null));
+    public SubscriberFilter subscribe(Subscriber subscriber, AddressFilter filter) {
+        return add(new SubscriberFilter(subscriber, filter, null));
     }
 
-    private Bound add(Bound bound) {
+    private SubscriberFilter add(SubscriberFilter bound) {
         index.add(bound.filter().text().getBytes(UTF_8), bound);
         Interest interest = keepers.get(bound.subscriber());
         if (interest != null) {
@@ -180,7 +180,7 @@ public final class DeliveryLoop {
     }
 
     /** Removes a subscription. */
-    public void unsubscribe(Bound bound) {
+    public void unsubscribe(SubscriberFilter bound) {
         index.remove(bound.filter().text().getBytes(UTF_8), bound);
         Interest interest = keepers.get(bound.subscriber());
         if (interest != null) {

@@ -196,7 +196,7 @@ public final class DirectPublisher {
     }
 
     private record Caller(Principal principal, String host, PublishSequence sequence)
-            implements Publishing {
+            implements PublishingClient {
         @Override
         public String id() {
             return "";

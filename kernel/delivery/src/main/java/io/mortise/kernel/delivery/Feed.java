@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
-import io.mortise.kernel.delivery.BatchWalk.Verdict;
+import io.mortise.kernel.delivery.BatchWalk.BatchAction;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
@@ -32,7 +32,7 @@ public final class Feed implements LogCursor.Reader {
     private final PartitionKey key;
     private final BatchWalk.Source source;
     private final LogCursor cursor;
-    private final CutWatch cuts;
+    private final TruncationDetector cuts;
     private final Registration advances;
     private final PartitionOrder stamps;
     private final FeedRunner.Entry entry;
@@ -76,7 +76,7 @@ public final class Feed implements LogCursor.Reader {
         this.key = PartitionKey.of(partition);
         this.source = new BatchWalk.Source(partition);
         this.cursor = new LogCursor(owner, partition, Visibility.COMMITTED, this);
-        this.cuts = new CutWatch(partition);
+        this.cuts = new TruncationDetector(partition);
         this.order = new CommitOrder(LogPosition.at(from));
         this.sequenced = from;
         this.stamps = owner.services().order().of(topic, partition.index());
@@ -85,7 +85,7 @@ public final class Feed implements LogCursor.Reader {
         this.entry = owner.runner().new Entry(this);
         this.advances = partition.onAdvance(owner.sees(), Runnable::run, _ -> advanced());
         stamps.addFeed(this);
-        goOn();
+        requestRun();
     }
 
     /** Returns the topic that this feed reads. */
@@ -175,7 +175,7 @@ public final class Feed implements LogCursor.Reader {
         advances.close();
         stamps.removeFeed(this);
         closeLoaded();
-        goOn(); // Other feeds and readers may be waiting for this one.
+        requestRun(); // Other feeds and readers may be waiting for this one.
     }
 
     /**
@@ -197,7 +197,7 @@ public final class Feed implements LogCursor.Reader {
 
     private void advanced() {
         reportAdvance();
-        goOn();
+        requestRun();
     }
 
     /** Returns the delivery loop that owns this feed. */
@@ -212,7 +212,7 @@ public final class Feed implements LogCursor.Reader {
 
     /** Requests a run of this feed. Thread-safe. */
     @Override
-    public void goOn() {
+    public void requestRun() {
         activate();
         owner.runner().schedule();
     }
@@ -260,13 +260,13 @@ public final class Feed implements LogCursor.Reader {
                 && (closed || committed() != waitingAt || cursor.end() != waitingEnd)) {
             Set<CatchUpReader> woken = waiting;
             waiting = Set.of();
-            woken.forEach(CatchUpReader::goOn);
+            woken.forEach(CatchUpReader::proceed);
         }
     }
 
     private void followCut() {
         long end = cuts.cut();
-        order.cut(end);
+        order.truncateTo(end);
         sequenced = Math.min(sequenced, end);
         doneTo = Math.min(doneTo, end);
         ahead.durableOnly = ahead.durableOnly < end ? ahead.durableOnly : -1;
@@ -308,7 +308,7 @@ public final class Feed implements LogCursor.Reader {
         if (effective == null) {
             return;
         }
-        if (!record.expired() || target.subscriber().judgesLifetimes()) {
+        if (!record.expired() || target.subscriber().handlesExpiry()) {
             owner.touched(target.subscriber());
             target.subscriber().offer(this, record, effective, early);
         }
@@ -348,7 +348,7 @@ public final class Feed implements LogCursor.Reader {
             end = cursor.end();
             if (idle) {
                 skipDone(end);
-                cursor.passOverGone(order.next());
+                cursor.skipDeleted(order.next());
             }
             return firstPending;
         }
@@ -381,10 +381,10 @@ public final class Feed implements LogCursor.Reader {
         }
 
         @Override
-        public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
-            Verdict verdict = order.meets(batch, index, Long.MAX_VALUE);
+        public BatchAction classify(BatchWalk.Source of, ByteBuf batch, int index) {
+            BatchAction verdict = order.classify(batch, index, Long.MAX_VALUE);
             uncommitted = order.postponed(verdict, batch, index) && owner.anyReadsUncommitted();
-            return uncommitted ? Verdict.SHOW : verdict;
+            return uncommitted ? BatchAction.SHOW : verdict;
         }
 
         @Override
@@ -443,7 +443,7 @@ public final class Feed implements LogCursor.Reader {
 
         @Override
         @Nullable FetchedBatches read() {
-            boolean waitsForVisible = cursor.reading() || order.back() || sequenced == durableOnly;
+            boolean waitsForVisible = cursor.reading() || order.isRewound() || sequenced == durableOnly;
             return waitsForVisible
                     ? null
                     : owner.reader()
@@ -465,14 +465,14 @@ public final class Feed implements LogCursor.Reader {
         }
 
         @Override
-        public Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
-            if (MessageBatches.special(batch, index)) {
+        public BatchAction classify(BatchWalk.Source of, ByteBuf batch, int index) {
+            if (MessageBatches.isTransactionalOrControl(batch, index)) {
                 stop();
-                return Verdict.STOP;
+                return BatchAction.STOP;
             }
             boolean mayHoldQos0 = BatchFormat.brokerBuilt(batch, index);
             onlyQos0 &= mayHoldQos0;
-            return mayHoldQos0 ? Verdict.SHOW : Verdict.PASS;
+            return mayHoldQos0 ? BatchAction.SHOW : BatchAction.PASS;
         }
 
         @Override

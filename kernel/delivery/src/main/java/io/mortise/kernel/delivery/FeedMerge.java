@@ -141,7 +141,7 @@ final class FeedMerge {
         }
         input.bound = stamp;
         if (stamp > issued) {
-            input.feed().goOn(); // The feeds of earlier records may be missing from this run.
+            input.feed().requestRun(); // The feeds of earlier records may be missing from this run.
             return false;
         }
         yielded = stamp > limit;
@@ -217,7 +217,7 @@ final class FeedMerge {
                 feed.topic().name(),
                 feed.key().index());
         input.abandonedPending = input.firstPending;
-        feed.goOn();
+        feed.requestRun();
     }
 
     /**

@@ -51,7 +51,7 @@ abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
     final void endRun() {
         release();
         if (budgetBytes <= 0 && hasRecords()) {
-            feed.goOn();
+            feed.requestRun();
         }
     }
 

@@ -45,14 +45,14 @@ public final class LogCursor implements ReadCallback {
         void lost(long from, long to);
 
         /** Called when the reader should retry the read from its current position. */
-        void goOn();
+        void resume();
 
         /**
          * Called when a read fails.
          *
-         * @return true to give up, or false to have {@link #goOn} called after the retry delay
+         * @return true to give up, or false to have {@link #resume} called after the retry delay
          */
-        default boolean givesUp(Refusal refusal) {
+        default boolean onReadFailure(Refusal refusal) {
             return false;
         }
     }
@@ -140,7 +140,7 @@ public final class LogCursor implements ReadCallback {
     }
 
     /** Notifies the reader if retention has deleted offsets at or after {@code position}. */
-    public void passOverGone(long position) {
+    public void skipDeleted(long position) {
         long start = partition.logStartOffset();
         if (position < start) {
             reader.lost(position, start);
@@ -198,8 +198,8 @@ public final class LogCursor implements ReadCallback {
                 };
         if (behind > asked) {
             reader.lost(asked, behind);
-            reader.goOn();
-        } else if (!reader.givesUp(refusal)) {
+            reader.resume();
+        } else if (!reader.onReadFailure(refusal)) {
             fail(refusal);
             retryAfterPause();
         }
@@ -212,7 +212,7 @@ public final class LogCursor implements ReadCallback {
                     () -> {
                         pausing = false;
                         pauses++;
-                        reader.goOn();
+                        reader.resume();
                     });
         }
     }

@@ -123,7 +123,7 @@ public final class LoopTurn implements Runnable {
      * has published has been assigned an offset or was refused. This happens immediately unless a
      * partition is applying backpressure.
      */
-    public void settle(Publishing who, Runnable task) {
+    public void settle(PublishingClient who, Runnable task) {
         end();
         List<PartitionWriter> holding = new ArrayList<>(0);
         for (PartitionWriter writer : blocked) {

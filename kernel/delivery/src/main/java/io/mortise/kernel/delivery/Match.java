@@ -32,18 +32,18 @@ final class Match {
         this.targets = targets.toArray(Target[]::new);
     }
 
-    static Match of(List<Bound> found) {
+    static Match of(List<SubscriberFilter> found) {
         if (found.isEmpty()) {
             return NOBODY;
         }
         if (found.size() == 1) {
-            Bound only = found.getFirst();
+            SubscriberFilter only = found.getFirst();
             Subscription terms = only.subscription();
             List<Subscription> matching = terms == null ? List.of() : List.of(terms);
             return new Match(List.of(Target.of(only.subscriber(), matching)));
         }
         Map<Subscriber, List<Subscription>> bySubscriber = new LinkedHashMap<>();
-        for (Bound bound : found) {
+        for (SubscriberFilter bound : found) {
             List<Subscription> matching =
                     bySubscriber.computeIfAbsent(bound.subscriber(), s -> new ArrayList<>(1));
             Subscription terms = bound.subscription();

@@ -30,7 +30,7 @@ public final class MessageBatches {
     }
 
     /** Returns true if the batch at {@code index} is a marker or part of a transaction. */
-    static boolean special(ByteBuf bytes, int index) {
+    static boolean isTransactionalOrControl(ByteBuf bytes, int index) {
         return (BatchFormat.attributes(bytes, index) & SPECIAL) != 0;
     }
 
@@ -42,7 +42,7 @@ public final class MessageBatches {
 
     /** Returns true if the batch at {@code index} contains messages. */
     public boolean holds(ByteBuf bytes, int index) {
-        return !special(bytes, index)
+        return !isTransactionalOrControl(bytes, index)
                 || !BatchFormat.control(bytes, index) && committed(bytes, index);
     }
 

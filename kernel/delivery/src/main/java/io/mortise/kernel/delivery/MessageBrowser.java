@@ -342,13 +342,13 @@ public final class MessageBrowser implements AutoCloseable {
     }
 
     /** The read state of one partition, with the matches that are not yet in the result. */
-    private final class Lane {
+    private final class PartitionScan {
         private final int partition;
         private final Steps steps;
         private final long end;
         private final ArrayDeque<BrowsedMessage> found = new ArrayDeque<>();
 
-        Lane(Partition partition, long from, long end) {
+        PartitionScan(Partition partition, long from, long end) {
             this.partition = partition.index();
             this.steps = new Steps(partition, Math.min(from, end), end);
             this.end = end;
@@ -366,7 +366,7 @@ public final class MessageBrowser implements AutoCloseable {
     /** Merges the partitions by timestamp, reading each only as far as the result requires. */
     private final class Reading {
         private final Query query;
-        private final List<Lane> lanes = new ArrayList<>();
+        private final List<PartitionScan> partitionScans = new ArrayList<>();
         private final int share;
         private long scanned;
         private long held;
@@ -379,14 +379,14 @@ public final class MessageBrowser implements AutoCloseable {
             for (Partition partition : query.partitions()) {
                 long end = ends.getOrDefault(partition.index(), 0L);
                 long from = positions.getOrDefault(partition.index(), end);
-                lanes.add(new Lane(partition, from, end));
+                partitionScans.add(new PartitionScan(partition, from, end));
             }
         }
 
         Found run() {
             List<BrowsedMessage> answer = new ArrayList<>();
             long bytes = 0;
-            Lane next = earliest();
+            PartitionScan next = earliest();
             while (next != null && answer.size() < query.messages()) {
                 int size = next.found.getFirst().size();
                 if (!answer.isEmpty() && bytes + size > query.bytes()) {
@@ -398,7 +398,7 @@ public final class MessageBrowser implements AutoCloseable {
             }
             SortedMap<Integer, Long> positions = new TreeMap<>();
             boolean end = true;
-            for (Lane lane : lanes) {
+            for (PartitionScan lane : partitionScans) {
                 positions.put(lane.partition, lane.next());
                 end &= lane.exhausted();
             }
@@ -409,9 +409,9 @@ public final class MessageBrowser implements AutoCloseable {
          * Returns the partition with the earliest next message, or null if there is none within the
          * limits of one result.
          */
-        private @Nullable Lane earliest() {
-            Lane earliest = null;
-            for (Lane lane : lanes) {
+        private @Nullable PartitionScan earliest() {
+            PartitionScan earliest = null;
+            for (PartitionScan lane : partitionScans) {
                 if (lane.found.isEmpty() && held < MAX_HELD_BYTES) {
                     fill(lane);
                 }
@@ -422,11 +422,11 @@ public final class MessageBrowser implements AutoCloseable {
             return earliest;
         }
 
-        private static long time(Lane lane) {
+        private static long time(PartitionScan lane) {
             return lane.found.getFirst().timestampMillis();
         }
 
-        private void fill(Lane lane) {
+        private void fill(PartitionScan lane) {
             while (lane.found.isEmpty()
                     && lane.steps.position() < lane.end
                     && scanned < MAX_SCANNED_BYTES) {
@@ -434,7 +434,7 @@ public final class MessageBrowser implements AutoCloseable {
             }
         }
 
-        private boolean take(Lane lane, RecordView record) {
+        private boolean take(PartitionScan lane, RecordView record) {
             if (record.offset() >= lane.end
                     || lane.found.size() >= share
                     || !lane.found.isEmpty() && held > MAX_HELD_BYTES) {

@@ -187,7 +187,7 @@ final class PartitionOrder {
                 lock.unlock();
             }
             if (wakesFeeds) {
-                feeds.forEach(Feed::goOn);
+                feeds.forEach(Feed::requestRun);
             }
             if (next != null) {
                 next.run();

@@ -109,14 +109,14 @@ final class PartitionWriter {
     }
 
     /** Records {@code who} as the publisher of the last appended record. */
-    void by(Publishing who) {
+    void by(PublishingClient who) {
         if (open != null) {
             open.by(who);
         }
     }
 
     /** Returns true if a waiting batch contains a record published by {@code who}. */
-    boolean holds(Publishing who) {
+    boolean holds(PublishingClient who) {
         for (PendingBatch batch : blocked) {
             if (batch.holds(who)) {
                 return true;

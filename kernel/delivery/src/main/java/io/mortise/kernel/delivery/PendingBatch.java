@@ -25,7 +25,7 @@ final class PendingBatch implements Partition.AppendCallback {
     private final List<PublishCallback> atSequenced = new ArrayList<>(0);
     private final List<PublishCallback> atDurable = new ArrayList<>(0);
     private final List<SequencedListener> listeners = new ArrayList<>(0);
-    private final List<Publishing> publishers = new ArrayList<>(1);
+    private final List<PublishingClient> publishers = new ArrayList<>(1);
     private int[] deltas = {};
     private @Nullable Lock placing;
 
@@ -49,11 +49,11 @@ final class PendingBatch implements Partition.AppendCallback {
             }
             deltas[listeners.size()] = delta;
             listeners.add(listener);
-            placing = placing == null ? listener.placing() : placing;
+            placing = placing == null ? listener.appendLock() : placing;
         }
     }
 
-    /** See {@link SequencedListener#placing}. */
+    /** See {@link SequencedListener#appendLock}. */
     @Nullable Lock placing() {
         return placing;
     }
@@ -68,13 +68,13 @@ final class PendingBatch implements Partition.AppendCallback {
 
     /** Records that the batch contains a message published by {@code who}. */
     @SuppressWarnings("ReferenceEquality") // consecutive records usually have the same publisher
-    void by(Publishing who) {
+    void by(PublishingClient who) {
         if (publishers.isEmpty() || publishers.getLast() != who) {
             publishers.add(who);
         }
     }
 
-    boolean holds(Publishing who) {
+    boolean holds(PublishingClient who) {
         return publishers.contains(who);
     }
 

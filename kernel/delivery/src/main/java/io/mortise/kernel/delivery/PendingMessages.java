@@ -151,8 +151,8 @@ public final class PendingMessages {
         }
 
         @Override
-        public BatchWalk.Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
-            return order.meets(batch, index, end);
+        public BatchWalk.BatchAction classify(BatchWalk.Source of, ByteBuf batch, int index) {
+            return order.classify(batch, index, end);
         }
 
         @Override

@@ -39,7 +39,7 @@ public final class PickingReader implements LogCursor.Reader {
         void gone(long from, long to);
 
         /** Called when a read has completed and the next step can run. */
-        void goOn();
+        void proceed();
     }
 
     /** The maximum read size, which is reached while the picker accepts all records. */
@@ -103,7 +103,7 @@ public final class PickingReader implements LogCursor.Reader {
         }
         next = picker.wanted(0);
         if (next >= 0) {
-            cursor.passOverGone(next);
+            cursor.skipDeleted(next);
         }
         if (next < 0) {
             return false;
@@ -119,7 +119,7 @@ public final class PickingReader implements LogCursor.Reader {
         boolean more = show(batches);
         owner.endRun();
         if (more || next < 0) {
-            picker.goOn(); // otherwise the picker resumes the reader when it has capacity
+            picker.proceed(); // otherwise the picker resumes the reader when it has capacity
         }
     }
 
@@ -133,8 +133,8 @@ public final class PickingReader implements LogCursor.Reader {
     }
 
     @Override
-    public void goOn() {
-        picker.goOn();
+    public void proceed() {
+        picker.proceed();
     }
 
     /** Offers the wanted records of the batches, and returns true if all were accepted. */
@@ -176,10 +176,10 @@ public final class PickingReader implements LogCursor.Reader {
 
     private final class Wanted implements BatchWalk.Visitor {
         @Override
-        public BatchWalk.Verdict meets(BatchWalk.Source of, ByteBuf batch, int index) {
+        public BatchWalk.BatchAction classify(BatchWalk.Source of, ByteBuf batch, int index) {
             return picker.wantsAborted() && !BatchFormat.control(batch, index)
-                    ? BatchWalk.Verdict.SHOW
-                    : BatchWalk.Visitor.super.meets(of, batch, index);
+                    ? BatchWalk.BatchAction.SHOW
+                    : BatchWalk.Visitor.super.classify(of, batch, index);
         }
 
         @Override

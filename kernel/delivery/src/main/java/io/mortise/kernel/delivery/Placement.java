@@ -43,7 +43,7 @@ final class Placement {
      *
      * @param version the current version of the access rules
      */
-    boolean allowed(Publishing who, long version) {
+    boolean allowed(PublishingClient who, long version) {
         return rulesVersion == version
                         && who.principal().equals(allowed)
                         && host.equals(who.host())
@@ -57,7 +57,7 @@ final class Placement {
      * @param version the version of the access rules, read before they were checked
      * @param byId true if the decision may differ for other client ids of the same user
      */
-    void allow(Publishing who, long version, boolean byId) {
+    void allow(PublishingClient who, long version, boolean byId) {
         if (who.authorized()) {
             return; // authorization by the protocol does not extend to the next publish
         }

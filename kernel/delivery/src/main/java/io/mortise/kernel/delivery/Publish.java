@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param exactlyOnce the identity of an exactly-once publish, or null
  */
 record Publish(
-        Publishing who,
+        PublishingClient who,
         Message message,
         byte @Nullable [] exactlyOnce,
         @Nullable PublishCallback callback,

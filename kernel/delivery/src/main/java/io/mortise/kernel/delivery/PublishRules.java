@@ -41,7 +41,7 @@ public final class PublishRules {
      * allowed.
      */
     public static @Nullable Refusal ahead(
-            DeliveryServices services, TenantId tenant, Publishing who, Message message) {
+            DeliveryServices services, TenantId tenant, PublishingClient who, Message message) {
         Refusal refusal = address(services, who, message.address());
         return refusal == null ? topic(services, tenant, who, message) : refusal;
     }
@@ -50,7 +50,7 @@ public final class PublishRules {
      * Returns a refusal if the address is invalid or the client may not write to it, otherwise
      * null.
      */
-    static @Nullable Refusal address(DeliveryServices services, Publishing who, Address address) {
+    static @Nullable Refusal address(DeliveryServices services, PublishingClient who, Address address) {
         byte[] bytes = address.bytes();
         if (!AddressText.legal(bytes, 0, bytes.length)) {
             return new Refusal(
@@ -72,7 +72,7 @@ public final class PublishRules {
     }
 
     private static @Nullable Refusal topic(
-            DeliveryServices services, TenantId tenant, Publishing who, Message message) {
+            DeliveryServices services, TenantId tenant, PublishingClient who, Message message) {
         byte[] bytes = message.address().bytes();
         int end = AddressMapping.levelEnd(bytes, 0, bytes.length);
         String firstLevel = new String(bytes, 0, end, UTF_8);
@@ -116,7 +116,7 @@ public final class PublishRules {
     }
 
     private static @Nullable Refusal catchAll(
-            DeliveryServices services, TenantId tenant, Publishing who) {
+            DeliveryServices services, TenantId tenant, PublishingClient who) {
         boolean there = services.topics().find(tenant, TopicNames.CATCH_ALL) != null;
         return there ? null : creation(services, who, TopicNames.CATCH_ALL);
     }
@@ -143,7 +143,7 @@ public final class PublishRules {
     }
 
     /** Returns a refusal if the client may not create the topic, otherwise null. */
-    static @Nullable Refusal creation(DeliveryServices services, Publishing who, String name) {
+    static @Nullable Refusal creation(DeliveryServices services, PublishingClient who, String name) {
         return allowed(services, who, Operation.CREATE, name)
                 ? null
                 : new Refusal(
@@ -156,7 +156,7 @@ public final class PublishRules {
     }
 
     private static boolean allowed(
-            DeliveryServices services, Publishing who, Operation operation, String name) {
+            DeliveryServices services, PublishingClient who, Operation operation, String name) {
         Security security = services.security();
         boolean allowed =
                 who.authorized() || security.allowed(who, operation, ResourceType.TOPIC, name);

@@ -52,7 +52,7 @@ public final class PublishSequence {
     }
 
     /** Queues a request. The client is stalled until it has run, which bounds the queue. */
-    void defer(Publishing client, Runnable request) {
+    void defer(PublishingClient client, Runnable request) {
         if (deferred == null) {
             deferred = new ArrayDeque<>();
         }

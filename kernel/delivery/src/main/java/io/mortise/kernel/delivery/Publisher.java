@@ -70,7 +70,7 @@ public final class Publisher {
      * @param sequenced notified of the offset before {@code callback} is called
      */
     public void publish(
-            Publishing who,
+            PublishingClient who,
             Message message,
             byte @Nullable [] exactlyOnce,
             @Nullable PublishCallback callback,
@@ -102,7 +102,7 @@ public final class Publisher {
 
     /** Queues a publish behind the client's earlier ones. Its topic is created in the meantime. */
     private void defer(Publish publish) {
-        Publishing who = publish.who();
+        PublishingClient who = publish.who();
         Address address = publish.message().address();
         Refusal refusal = PublishRules.address(services, who, address);
         if (refusal != null) {
@@ -112,7 +112,7 @@ public final class Publisher {
         byte[] bytes = address.bytes();
         int end = AddressMapping.levelEnd(bytes, 0, bytes.length);
         TopicRoute route = routes.find(new String(bytes, 0, end, UTF_8), who);
-        who.sequence().defer(who, () -> goOn(publish, route));
+        who.sequence().defer(who, () -> resumePublish(publish, route));
     }
 
     private static int slot(Address address) {
@@ -191,7 +191,7 @@ public final class Publisher {
 
     private void write(
             Placement place,
-            Publishing who,
+            PublishingClient who,
             Message message,
             byte @Nullable [] exactlyOnce,
             @Nullable PublishCallback told,
@@ -276,10 +276,10 @@ public final class Publisher {
     }
 
     /** Resumes the publishes that waited for a topic whose creation has succeeded or failed. */
-    void goOn(TopicRoute route) {
+    void resumePublish(TopicRoute route) {
         Publish publish = route.waiting.poll();
         while (publish != null) {
-            goOn(publish, route);
+            resumePublish(publish, route);
             publish.who().sequence().release();
             publish.who().resumed();
             publish = route.waiting.poll();
@@ -290,7 +290,7 @@ public final class Publisher {
      * Resumes a publish. The access rules are checked again, because they may have changed during
      * the wait.
      */
-    private void goOn(Publish publish, TopicRoute route) {
+    private void resumePublish(Publish publish, TopicRoute route) {
         Address address = publish.message().address();
         long version = services.security().version();
         boolean refused = route.state == TopicRoute.State.REFUSED;

@@ -43,13 +43,13 @@ public final class RecordLookup implements LogCursor.Reader {
      * returns.
      */
     public static void find(DeliveryLoop owner, Partition partition, long offset, Found found) {
-        new RecordLookup(owner, partition, offset, found).goOn();
+        new RecordLookup(owner, partition, offset, found).resume();
     }
 
     @Override
-    public void goOn() {
+    public void resume() {
         if (!over) {
-            cursor.passOverGone(offset);
+            cursor.skipDeleted(offset);
         }
         FetchedBatches cached = over ? null : cursor.read(offset, 1);
         if (cached != null) {
@@ -66,7 +66,7 @@ public final class RecordLookup implements LogCursor.Reader {
      * Gives up if the offset is out of range, because the log may have been truncated before it.
      */
     @Override
-    public boolean givesUp(Refusal refusal) {
+    public boolean onReadFailure(Refusal refusal) {
         boolean gone = refusal.reason() == Reason.OFFSET_OUT_OF_RANGE;
         if (gone) {
             tell(null);

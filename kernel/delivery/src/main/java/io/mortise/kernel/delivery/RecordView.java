@@ -45,7 +45,7 @@ public final class RecordView implements StoredMessage {
     private static final long MILLIS_PER_SECOND = 1000;
 
     private final HeaderCursor headerCursor = new HeaderCursor();
-    private final OwnHeaders own = new OwnHeaders();
+    private final ReservedHeaders own = new ReservedHeaders();
     private final AddressBuffer addressBuffer = new AddressBuffer();
     private final @Nullable ReferenceCounted[] attachments =
             new @Nullable ReferenceCounted[ATTACHMENT_KINDS];
@@ -165,7 +165,7 @@ public final class RecordView implements StoredMessage {
      * Encodes the record as a single-record batch for a topic whose {@linkplain
      * TopicNames#keyIsAddress keys are addresses}. The caller must release the buffer.
      */
-    public ByteBuf alone() {
+    public ByteBuf toSingleRecordBatch() {
         ByteBuf all = Unpooled.buffer().writeBytes(buffer, headersIndex, headersEnd - headersIndex);
         if (!keyInAddress) {
             HeaderEncoder.write(all, KEY_PROPERTY, bytes(keyIndex, keyLength));
@@ -196,7 +196,7 @@ public final class RecordView implements StoredMessage {
         return out;
     }
 
-    /** Returns the offset that the record had before {@link #alone} first copied it. */
+    /** Returns the offset that the record had before {@link #toSingleRecordBatch} first copied it. */
     public long originalOffset() {
         ByteBuf original = reserved(ORIGINAL_OFFSET);
         return original == null ? offset : original.getLong(0);
@@ -458,7 +458,7 @@ public final class RecordView implements StoredMessage {
 
     private boolean nextReserved(char letter) {
         while (headerCursor.next()) {
-            if (OwnHeaders.is(headerCursor)
+            if (ReservedHeaders.is(headerCursor)
                     && buffer.getByte(headerCursor.nameIndex() + 2) == letter) {
                 return true;
             }
@@ -493,7 +493,7 @@ public final class RecordView implements StoredMessage {
         List<Header> read = new ArrayList<>(headerCount - own.count + 1);
         headerCursor.reset(buffer, headersIndex, headersEnd, headerCount);
         while (headerCursor.next()) {
-            if (!brokerBuilt || !OwnHeaders.is(headerCursor)) {
+            if (!brokerBuilt || !ReservedHeaders.is(headerCursor)) {
                 read.add(
                         new Header(
                                 buffer.toString(

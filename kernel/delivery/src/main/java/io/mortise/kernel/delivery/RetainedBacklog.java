@@ -35,7 +35,7 @@ final class RetainedBacklog {
      * Counts a message until the result is closed. A message beyond the limit stalls its client for
      * that time, and makes large frames of other clients wait.
      */
-    Registration add(Publishing client, int messageBytes) {
+    Registration add(PublishingClient client, int messageBytes) {
         long bytes = messageBytes + (long) MESSAGE_OVERHEAD_BYTES;
         pendingBytes += bytes;
         if (pendingBytes <= MAX_BYTES) {

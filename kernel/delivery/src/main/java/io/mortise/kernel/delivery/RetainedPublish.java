@@ -60,7 +60,7 @@ final class RetainedPublish implements PublishCallback, SequencedListener {
     }
 
     @Override
-    public Lock placing() {
+    public Lock appendLock() {
         return sink.placing();
     }
 

@@ -21,12 +21,12 @@ public interface SequencedListener {
      * none. If the append completes asynchronously, the lock is acquired again for {@link #placed}
      * alone.
      */
-    default @Nullable Lock placing() {
+    default @Nullable Lock appendLock() {
         return null;
     }
 
     /**
-     * Called with the record's offset under the lock from {@link #placing}, before {@link
+     * Called with the record's offset under the lock from {@link #appendLock}, before {@link
      * #sequenced}.
      */
     default void placed(Topic topic, int partition, int leaderEpoch, long offset) {}

@@ -11,7 +11,7 @@ public interface Subscriber {
     /**
      * Returns true if the subscriber handles expiry itself and is also offered expired messages.
      */
-    default boolean judgesLifetimes() {
+    default boolean handlesExpiry() {
         return false;
     }
 

@@ -51,7 +51,7 @@ final class TopicRoutes implements Topics.TopicListener {
      * Returns the route of a first level. If the topic does not exist, {@code who} needs permission
      * to create it.
      */
-    TopicRoute find(String firstLevel, Publishing who) {
+    TopicRoute find(String firstLevel, PublishingClient who) {
         if (changes == null) {
             changes = services.topics().onChange(turn.loop(), this);
         }
@@ -66,7 +66,7 @@ final class TopicRoutes implements Topics.TopicListener {
         return route;
     }
 
-    private TopicRoute resolve(String firstLevel, Publishing who) {
+    private TopicRoute resolve(String firstLevel, PublishingClient who) {
         TopicRoute route = new TopicRoute(firstLevel, TopicRoute.State.CREATING);
         switch (AddressMapping.kind(firstLevel)) {
             case LIVE_ONLY -> route.state = TopicRoute.State.UNSTORED;
@@ -77,7 +77,7 @@ final class TopicRoutes implements Topics.TopicListener {
         return route;
     }
 
-    private void toTopic(TopicRoute route, Publishing who) {
+    private void toTopic(TopicRoute route, PublishingClient who) {
         Topic topic = services.topics().find(tenant, route.firstLevel);
         if (topic != null && topic.internal()) {
             route.refused(PublishRules.internal(route.firstLevel));
@@ -90,7 +90,7 @@ final class TopicRoutes implements Topics.TopicListener {
         }
     }
 
-    private void toCatchAll(TopicRoute route, Publishing who) {
+    private void toCatchAll(TopicRoute route, PublishingClient who) {
         Topic topic = services.topics().find(tenant, TopicNames.CATCH_ALL);
         if (topic != null) {
             whenOpen(route, topic, true, who);
@@ -103,7 +103,7 @@ final class TopicRoutes implements Topics.TopicListener {
      * Completes a route once the topic is open. A topic that another event loop is creating can be
      * found before its logs accept appends.
      */
-    private void whenOpen(TopicRoute route, Topic topic, boolean catchAll, Publishing who) {
+    private void whenOpen(TopicRoute route, Topic topic, boolean catchAll, PublishingClient who) {
         if (topic.opened().toCompletableFuture().isDone()) {
             ready(route, topic, catchAll);
         } else {
@@ -125,7 +125,7 @@ final class TopicRoutes implements Topics.TopicListener {
         route.ready(topic, catchAll, of);
     }
 
-    private void create(TopicRoute route, String name, boolean catchAll, Publishing who) {
+    private void create(TopicRoute route, String name, boolean catchAll, PublishingClient who) {
         Refusal refusal = PublishRules.creation(services, who, name);
         if (refusal != null) {
             route.refused(refusal);
@@ -141,7 +141,7 @@ final class TopicRoutes implements Topics.TopicListener {
     private void created(
             TopicRoute route,
             boolean catchAll,
-            Publishing who,
+            PublishingClient who,
             @Nullable Topic topic,
             @Nullable Throwable failure) {
         if (topic != null) {
@@ -163,7 +163,7 @@ final class TopicRoutes implements Topics.TopicListener {
         if (route.state == TopicRoute.State.CREATING) {
             return; // the catch-all topic is now being created
         }
-        publisher.goOn(route);
+        publisher.resumePublish(route);
     }
 
     /** Converts the failure of a stage to a refusal. */

@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.SerialExecutor;
-import io.mortise.kernel.held.HeldOpening.Opened;
+import io.mortise.kernel.held.HeldLogLoader.Opened;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.spi.Reason;
@@ -50,7 +50,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private final DeliveryServices services;
     private final Supplier<CompletionStage<Long>> producerIds;
     private final HeldLimits limits;
-    private final Executor lane;
+    private final Executor serialExecutor;
     private final Registration deletions;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
@@ -61,7 +61,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
 
     /** Volatile because the metric reads it from another thread. */
-    private volatile @Nullable Holding holding;
+    private volatile @Nullable HeldMessageStore holding;
 
     private boolean opening;
     private boolean warned;
@@ -81,14 +81,14 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             messages = List.copyOf(messages);
         }
 
-        boolean isDuplicate(Holding holding) {
+        boolean isDuplicate(HeldMessageStore holding) {
             return once != null && holding.knows(once);
         }
     }
 
     private record Call<T>(
-            Function<Holding, CompletionStage<T>> work, CompletableFuture<T> answer) {
-        void run(Holding on) {
+            Function<HeldMessageStore, CompletionStage<T>> work, CompletableFuture<T> answer) {
+        void run(HeldMessageStore on) {
             completedFuture(on)
                     .thenCompose(work)
                     .whenComplete(
@@ -115,14 +115,14 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         this.limits = limits;
         this.services = services;
         this.producerIds = producerIds;
-        this.lane = new SerialExecutor(services.scheduler()::execute);
-        this.deletions = services.topics().onChange(lane, new Deletions());
+        this.serialExecutor = new SerialExecutor(services.scheduler()::execute);
+        this.deletions = services.topics().onChange(serialExecutor, new Deletions());
         metrics.gauge(
                 "mortise_held_messages",
                 "Messages that wait until they are due or committed",
                 this::size);
         if (any()) {
-            lane.execute(this::open);
+            serialExecutor.execute(this::open);
         }
     }
 
@@ -132,12 +132,12 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     }
 
     private double size() {
-        Holding now = holding;
+        HeldMessageStore now = holding;
         return now == null ? 0 : now.index().size();
     }
 
     private boolean any() {
-        return services.topics().find(TenantId.DEFAULT, HeldOpening.TOPIC) != null;
+        return services.topics().find(TenantId.DEFAULT, HeldLogLoader.TOPIC) != null;
     }
 
     @Override
@@ -185,7 +185,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         return answer;
     }
 
-    private CompletionStage<Long> store(Holding holding, Batch batch, boolean admitted) {
+    private CompletionStage<Long> store(HeldMessageStore holding, Batch batch, boolean admitted) {
         if (batch.isDuplicate(holding)) {
             return holding.durable().thenApply(_ -> -1L);
         }
@@ -206,7 +206,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                 batch.once());
     }
 
-    private void checkLimits(Holding holding, Topic topic, List<HeldMessage> messages) {
+    private void checkLimits(HeldMessageStore holding, Topic topic, List<HeldMessage> messages) {
         String fullDisk = holding.fullDisk();
         if (fullDisk != null) {
             throw new RefusedException(
@@ -315,15 +315,15 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
      * the log.
      */
     <T extends @Nullable Object> CompletionStage<T> ifAny(
-            T otherwise, Function<Holding, CompletionStage<T>> work) {
+            T otherwise, Function<HeldMessageStore, CompletionStage<T>> work) {
         return any() ? call(work) : completedFuture(otherwise);
     }
 
-    private <T> CompletableFuture<T> call(Function<Holding, CompletionStage<T>> work) {
+    private <T> CompletableFuture<T> call(Function<HeldMessageStore, CompletionStage<T>> work) {
         var call = new Call<>(work, new CompletableFuture<>());
-        lane.execute(
+        serialExecutor.execute(
                 () -> {
-                    Holding now = holding;
+                    HeldMessageStore now = holding;
                     if (now != null) {
                         call.run(now);
                     } else if (over != null) {
@@ -339,7 +339,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private void open() {
         if (!opening && holding == null && over == null) {
             opening = true;
-            HeldOpening.open(services).whenCompleteAsync(this::opened, lane);
+            HeldLogLoader.open(services).whenCompleteAsync(this::opened, serialExecutor);
         }
     }
 
@@ -353,8 +353,8 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             return;
         }
         warned = false;
-        var log = new HeldLog(read.partition(), read.epoch(), lane, _ -> readAgain());
-        var now = new Holding(services, producerIds, lane, read.partition(), log, read.state());
+        var log = new HeldLog(read.partition(), read.epoch(), serialExecutor, _ -> readAgain());
+        var now = new HeldMessageStore(services, producerIds, serialExecutor, read.partition(), log, read.state());
         holding = now;
         now.start();
         while (!waiting.isEmpty() && holding != null) {
@@ -391,12 +391,12 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     private void readAgain() {
         stopHolding();
         if (over == null) {
-            services.scheduler().schedule(() -> lane.execute(this::open), PAUSE_NANOS);
+            services.scheduler().schedule(() -> serialExecutor.execute(this::open), PAUSE_NANOS);
         }
     }
 
     private void stopHolding() {
-        Holding now = holding;
+        HeldMessageStore now = holding;
         if (now != null) {
             now.close();
         }
@@ -415,7 +415,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     @Override
     public void close() {
         deletions.close();
-        lane.execute(
+        serialExecutor.execute(
                 () -> {
                     over = new Refusal(Reason.SHUTTING_DOWN, "the broker is stopping");
                     stopHolding();
@@ -431,7 +431,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
 
         @Override
         public void deleted(Topic topic) {
-            Holding now = holding;
+            HeldMessageStore now = holding;
             if (now != null) {
                 long held = now.index().size(topic.id());
                 if (held > 0) {

@@ -178,7 +178,7 @@ public final class HeldDirectory {
         return held.ifAny(0L, holding -> Purge.run(holding, topic.id(), Entry::delayed));
     }
 
-    private static @Nullable Entry delayed(Holding holding, Topic topic, long id) {
+    private static @Nullable Entry delayed(HeldMessageStore holding, Topic topic, long id) {
         Entry entry = holding.index().find(id);
         return entry != null && entry.delayed() && entry.partition().topic().equals(topic.id())
                 ? entry

@@ -33,7 +33,7 @@ final class HeldLog {
 
     private final Partition partition;
     private final int epoch;
-    private final Executor lane;
+    private final Executor serialExecutor;
     private final Consumer<Refusal> onFailure;
     private final BatchBuilder builder = new BatchBuilder();
 
@@ -61,7 +61,7 @@ final class HeldLog {
     HeldLog(Partition partition, int epoch, Executor lane, Consumer<Refusal> onFailure) {
         this.partition = partition;
         this.epoch = epoch;
-        this.lane = lane;
+        this.serialExecutor = lane;
         this.onFailure = onFailure;
         this.nextOffset = partition.logEndOffset();
         this.startOffset = partition.logStartOffset();
@@ -83,7 +83,7 @@ final class HeldLog {
             spare = null;
             last = open.durable;
             builder.begin(open.bytes);
-            lane.execute(this::flush);
+            serialExecutor.execute(this::flush);
         }
         byte[] name = key.getBytes(UTF_8);
         builder.append(nowMillis, name, 0, name.length, value, Unpooled.EMPTY_BUFFER, 0);
@@ -111,7 +111,7 @@ final class HeldLog {
     void keepFrom(long offset) {
         if (offset - startOffset >= TRIMMED_AT_ONCE) {
             startOffset = offset;
-            last.thenRun(() -> partition.advanceStart(offset, lane, _ -> {}));
+            last.thenRun(() -> partition.advanceStart(offset, serialExecutor, _ -> {}));
         }
     }
 
@@ -130,7 +130,7 @@ final class HeldLog {
             Refusal refusal = failure != null ? failure : append(batch);
             if (refusal != null && refusal.reason() == Reason.BUSY) {
                 full = true;
-                partition.onCapacity(lane, this::goOn);
+                partition.onCapacity(serialExecutor, this::resume);
                 return;
             }
             waiting.remove();
@@ -151,12 +151,12 @@ final class HeldLog {
                         epoch,
                         Partition.Origin.BROKER,
                         AckLevel.DURABLE,
-                        lane,
+                        serialExecutor,
                         refusal -> completed(durable, refusal))
                 .refusal();
     }
 
-    private void goOn() {
+    private void resume() {
         full = false;
         submit();
     }
@@ -168,7 +168,7 @@ final class HeldLog {
                             Reason.STORAGE_UNAVAILABLE,
                             "held messages cannot be written: " + refusal.message());
             onFailure.accept(refusal);
-            lane.execute(this::submit);
+            serialExecutor.execute(this::submit);
         }
         if (failure == null) {
             durable.complete(null);

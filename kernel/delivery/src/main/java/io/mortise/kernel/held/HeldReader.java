@@ -27,7 +27,7 @@ import java.util.concurrent.Executor;
  */
 final class HeldReader implements LogCursor.Reader {
     private final LogCursor cursor;
-    private final Executor lane;
+    private final Executor serialExecutor;
     private final TreeSet<Long> wanted;
     private final Map<Long, Stored> found = new HashMap<>();
     private final CompletableFuture<Map<Long, Stored>> answer = new CompletableFuture<>();
@@ -35,7 +35,7 @@ final class HeldReader implements LogCursor.Reader {
     private HeldReader(Partition log, Executor lane, Scheduler scheduler, Collection<Long> ids) {
         var turn = new LoopTurn(lane, UnpooledByteBufAllocator.DEFAULT);
         this.cursor = new LogCursor(turn, scheduler, log, Partition.Visibility.SEQUENCED, this);
-        this.lane = lane;
+        this.serialExecutor = lane;
         this.wanted = new TreeSet<>(ids);
     }
 
@@ -46,12 +46,12 @@ final class HeldReader implements LogCursor.Reader {
     static CompletableFuture<Map<Long, Stored>> read(
             Partition log, Executor lane, Scheduler scheduler, Collection<Long> ids) {
         var reader = new HeldReader(log, lane, scheduler, ids);
-        reader.goOn();
+        reader.resume();
         return reader.answer;
     }
 
     @Override
-    public void goOn() {
+    public void resume() {
         while (!wanted.isEmpty()) {
             FetchedBatches cached = cursor.read(wanted.first(), 1);
             if (cached == null) {
@@ -65,7 +65,7 @@ final class HeldReader implements LogCursor.Reader {
     @Override
     public void loaded(FetchedBatches batches) {
         take(batches);
-        lane.execute(this::goOn);
+        serialExecutor.execute(this::resume);
     }
 
     private void take(FetchedBatches batches) {
@@ -100,11 +100,11 @@ final class HeldReader implements LogCursor.Reader {
     }
 
     @Override
-    public boolean givesUp(Refusal refusal) {
+    public boolean onReadFailure(Refusal refusal) {
         boolean damaged = refusal.reason() == Reason.CORRUPT;
         if (damaged) {
             wanted.removeFirst();
-            lane.execute(this::goOn);
+            serialExecutor.execute(this::resume);
         } else {
             answer.completeExceptionally(refusal.asException());
         }

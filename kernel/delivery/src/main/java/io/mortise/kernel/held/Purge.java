@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 /**
  * Drops the messages that a topic held when the purge began. Each step waits until the previous one
  * is durable, so that millions of deletions neither fill the heap nor block the executor. Confined
- * to the serial executor of its {@link Holding}.
+ * to the serial executor of its {@link HeldMessageStore}.
  */
 final class Purge {
     private static final int MESSAGES_PER_STEP = 8_192;
 
-    private final Holding holding;
+    private final HeldMessageStore holding;
     private final Predicate<Entry> selected;
     private final long endId;
     private final ArrayDeque<PartitionKey> partitions;
@@ -25,7 +25,7 @@ final class Purge {
     private long lastId = IdTable.NO_ID;
     private long dropped;
 
-    private Purge(Holding holding, TopicId topic, Predicate<Entry> selected) {
+    private Purge(HeldMessageStore holding, TopicId topic, Predicate<Entry> selected) {
         this.holding = holding;
         this.selected = selected;
         this.endId = holding.nextId();
@@ -33,7 +33,7 @@ final class Purge {
     }
 
     /** Completes with the number of dropped messages when their deletion is durable. */
-    static CompletableFuture<Long> run(Holding holding, TopicId topic, Predicate<Entry> selected) {
+    static CompletableFuture<Long> run(HeldMessageStore holding, TopicId topic, Predicate<Entry> selected) {
         var purge = new Purge(holding, topic, selected);
         purge.step();
         return purge.result;

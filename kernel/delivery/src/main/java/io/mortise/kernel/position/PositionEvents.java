@@ -122,7 +122,7 @@ final class PositionEvents implements StateCodec<PositionState> {
     }
 
     @Override
-    public boolean whole(ByteBuf event) {
+    public boolean isSnapshot(ByteBuf event) {
         return event.getByte(event.readerIndex()) == STATE;
     }
 

@@ -3,13 +3,13 @@
 
 package io.mortise.kernel.position;
 
-import io.mortise.kernel.state.FoldedState;
+import io.mortise.kernel.state.IncrementalState;
 
 import java.util.HashMap;
 import java.util.Map;
 
 /** The state stored under one name. Guarded by its shard's lock. */
-final class PositionState extends FoldedState {
+final class PositionState extends IncrementalState {
     /** The epoch of the latest writer. */
     long epoch;
 

@@ -40,14 +40,14 @@ public final class Positions {
 
     private final DeliveryServices services;
     private final StateLog<PositionState> log;
-    private final TransactionEnds ends;
+    private final TransactionMarkerWriter ends;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable CompletableFuture<Void> opened;
 
     public Positions(DeliveryServices services, StateCounters counters) {
         this.services = services;
         this.log = new StateLog<>(TOPIC, new PositionEvents(), services, counters);
-        this.ends = new TransactionEnds(services);
+        this.ends = new TransactionMarkerWriter(services);
     }
 
     /**
@@ -219,7 +219,7 @@ public final class Positions {
         return services.scheduler();
     }
 
-    TransactionEnds ends() {
+    TransactionMarkerWriter ends() {
         return ends;
     }
 

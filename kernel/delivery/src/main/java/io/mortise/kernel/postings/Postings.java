@@ -118,7 +118,7 @@ public final class Postings implements AutoCloseable {
                                 "mortise_postings_bytes",
                                 "Memory that holds noted addresses",
                                 () -> bytes),
-                        scheduler.repeat(this::tidy, TIDY_NANOS));
+                        scheduler.repeat(this::cleanUp, TIDY_NANOS));
     }
 
     /** Adds to the metric of records that lagging readers have examined. */
@@ -325,7 +325,7 @@ public final class Postings implements AutoCloseable {
     /**
      * Deletes the files of deleted log ranges, and frees the cached blocks if the index is idle.
      */
-    private void tidy() {
+    private void cleanUp() {
         try {
             for (String name : files.list("")) {
                 Cell cell = Cell.parse(name);

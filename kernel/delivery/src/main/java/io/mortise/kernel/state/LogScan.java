@@ -163,12 +163,12 @@ public final class LogScan implements LogCursor.Reader {
     }
 
     @Override
-    public void goOn() {
+    public void resume() {
         scheduler.execute(this::step);
     }
 
     @Override
-    public boolean givesUp(Refusal refusal) {
+    public boolean onReadFailure(Refusal refusal) {
         done.accept(refusal);
         return true;
     }

@@ -30,7 +30,7 @@ import java.util.function.Function;
  * every few seconds with a checkpoint of the log offset, once the log is durable up to that offset.
  * A restart replays the log from the checkpoint.
  *
- * @param <V> the state under one key, a {@link FoldedState}
+ * @param <V> the state under one key, a {@link IncrementalState}
  */
 final class OffloadedStates<V> {
     private static final Logger LOG = LoggerFactory.getLogger(OffloadedStates.class);
@@ -48,11 +48,11 @@ final class OffloadedStates<V> {
     private final StateIndex index;
     private final StateCodec<V> codec;
     private final DeliveryServices services;
-    private final List<Shelf> shelves = new ArrayList<>();
+    private final List<ShardTracker> shelves = new ArrayList<>();
     private volatile boolean closed;
 
     /** The bookkeeping of one shard. Guarded by the shard's lock. */
-    private static final class Shelf {
+    private static final class ShardTracker {
         /** The keys changed since the last write, with their current rows in the index. */
         Map<String, StateIndex.Row> dirty = new HashMap<>();
 
@@ -75,15 +75,15 @@ final class OffloadedStates<V> {
         this.codec = codec;
         this.services = services;
         for (int i = 0; i < StateLog.SHARDS; i++) {
-            shelves.add(new Shelf());
+            shelves.add(new ShardTracker());
         }
     }
 
-    private static FoldedState folded(Object state) {
-        return (FoldedState) state;
+    private static IncrementalState folded(Object state) {
+        return (IncrementalState) state;
     }
 
-    private Shelf shelf(StateLog.Shard<V> shard) {
+    private ShardTracker shelf(StateLog.Shard<V> shard) {
         return shelves.get(shard.index);
     }
 
@@ -99,7 +99,7 @@ final class OffloadedStates<V> {
 
     /** Called when a shard's states are cleared in order to be replayed. */
     void cleared(StateLog.Shard<V> shard) {
-        Shelf shelf = shelf(shard);
+        ShardTracker shelf = shelf(shard);
         shelf.dirty = new HashMap<>();
         shelf.woken.clear();
         shelf.pinned.clear();
@@ -168,7 +168,7 @@ final class OffloadedStates<V> {
      */
     <T extends @Nullable Object> T with(
             StateLog.Shard<V> shard, String key, Function<@Nullable V, T> look) {
-        Shelf shelf = shelf(shard);
+        ShardTracker shelf = shelf(shard);
         StateIndex.@Nullable Found found = null;
         long readAt = -1;
         while (true) {
@@ -262,7 +262,7 @@ final class OffloadedStates<V> {
     // Writing states to the index and evicting them.
 
     /** A snapshot of the changed states at a checkpoint. */
-    private final class Picture {
+    private final class Snapshot {
         final StateLog.Shard<V> shard;
         final Map<String, StateIndex.Row> before;
         final Map<String, StateIndex.Row> after = new HashMap<>();
@@ -271,8 +271,8 @@ final class OffloadedStates<V> {
         final Partition partition;
         final long writes;
 
-        Picture(StateLog.Shard<V> shard, Partition partition, long end, long atMillis) {
-            Shelf shelf = shelf(shard);
+        Snapshot(StateLog.Shard<V> shard, Partition partition, long end, long atMillis) {
+            ShardTracker shelf = shelf(shard);
             this.shard = shard;
             this.partition = partition;
             this.before = shelf.dirty;
@@ -297,7 +297,7 @@ final class OffloadedStates<V> {
                 changes.delete(key, was);
                 return;
             }
-            var row = new StateIndex.Row(true, codec.awake(state), codec.deadlineMillis(state));
+            var row = new StateIndex.Row(true, codec.mustStayInMemory(state), codec.deadlineMillis(state));
             ByteBuf whole = Unpooled.buffer();
             codec.encode(key, state, whole);
             after.put(key, row);
@@ -310,19 +310,19 @@ final class OffloadedStates<V> {
      * loops, and not concurrently.
      */
     void flush(StateLog.Shard<V> shard, @Nullable Partition partition) {
-        Picture picture;
+        Snapshot picture;
         shard.lock.lock();
         try {
-            Shelf shelf = shelf(shard);
+            ShardTracker shelf = shelf(shard);
             if (partition == null || shelf.writing || shard.epoch == -1 || closed) {
                 return;
             }
             if (shelf.dirty.isEmpty()) {
-                letGo(shard, List.copyOf(shelf.woken));
+                evict(shard, List.copyOf(shelf.woken));
                 return;
             }
             shelf.writing = true;
-            picture = new Picture(shard, partition, shard.end, services.clock().wallMillis());
+            picture = new Snapshot(shard, partition, shard.end, services.clock().wallMillis());
         } finally {
             shard.lock.unlock();
         }
@@ -334,23 +334,23 @@ final class OffloadedStates<V> {
      * checkpoints are dated 1970: a replay that is interrupted starts from the beginning again.
      */
     void replayed(StateLog.Shard<V> shard, Partition partition) {
-        Picture picture;
+        Snapshot picture;
         shard.lock.lock();
         try {
-            Shelf shelf = shelf(shard);
+            ShardTracker shelf = shelf(shard);
             if (++shelf.replayed % REPLAYED_PER_WRITE != 0
                     || partition.highWatermark() < shard.end) {
                 return;
             }
             shelf.writing = true;
-            picture = new Picture(shard, partition, shard.end, 0);
+            picture = new Snapshot(shard, partition, shard.end, 0);
         } finally {
             shard.lock.unlock();
         }
         writeOnceDurable(picture);
     }
 
-    private void writeOnceDurable(Picture picture) {
+    private void writeOnceDurable(Snapshot picture) {
         boolean gone = stale(picture);
         if (!gone && picture.partition.highWatermark() < picture.at.offset()) {
             services.scheduler().schedule(() -> writeOnceDurable(picture), WAIT_NANOS);
@@ -368,7 +368,7 @@ final class OffloadedStates<V> {
         finish(picture, written);
     }
 
-    private boolean stale(Picture picture) {
+    private boolean stale(Snapshot picture) {
         picture.shard.lock.lock();
         try {
             return closed
@@ -379,11 +379,11 @@ final class OffloadedStates<V> {
         }
     }
 
-    private void finish(Picture picture, boolean written) {
+    private void finish(Snapshot picture, boolean written) {
         StateLog.Shard<V> shard = picture.shard;
         shard.lock.lock();
         try {
-            Shelf shelf = shelf(shard);
+            ShardTracker shelf = shelf(shard);
             shelf.writing = false;
             shelf.deleting.clear();
             if (shelf.writes != picture.writes) {
@@ -393,8 +393,8 @@ final class OffloadedStates<V> {
             rows.forEach((key, row) -> noted(shard, shelf, key, row, written));
             if (written) {
                 shelf.writes++;
-                letGo(shard, List.copyOf(picture.after.keySet()));
-                letGo(shard, List.copyOf(shelf.woken));
+                evict(shard, List.copyOf(picture.after.keySet()));
+                evict(shard, List.copyOf(shelf.woken));
             }
         } finally {
             shard.lock.unlock();
@@ -402,7 +402,7 @@ final class OffloadedStates<V> {
     }
 
     private void noted(
-            StateLog.Shard<V> shard, Shelf shelf, String key, StateIndex.Row row, boolean written) {
+            StateLog.Shard<V> shard, ShardTracker shelf, String key, StateIndex.Row row, boolean written) {
         if (!written) {
             shelf.dirty.put(key, row); // restore the old row, because the snapshot was not written
             return;
@@ -416,15 +416,15 @@ final class OffloadedStates<V> {
         }
     }
 
-    private void letGo(StateLog.Shard<V> shard, List<String> keys) {
-        Shelf shelf = shelf(shard);
+    private void evict(StateLog.Shard<V> shard, List<String> keys) {
+        ShardTracker shelf = shelf(shard);
         for (String key : keys) {
             V state = shard.states.get(key);
             boolean used =
                     shelf.pinned.containsKey(key)
                             || shelf.dirty.containsKey(key)
                             || shard.unfolded.contains(key)
-                            || state != null && codec.awake(state);
+                            || state != null && codec.mustStayInMemory(state);
             if (!used) {
                 shard.states.remove(key);
                 shelf.woken.remove(key);

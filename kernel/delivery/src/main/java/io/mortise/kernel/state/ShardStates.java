@@ -33,7 +33,7 @@ final class ShardStates<V> {
         ByteBuf whole = state == null ? shard.packed.remove(key) : null;
         if (whole != null) {
             state = codec.decode(key, whole);
-            ((FoldedState) state).folded(whole.readableBytes());
+            ((IncrementalState) state).folded(whole.readableBytes());
             shard.states.put(key, state);
         }
         return state;
@@ -52,10 +52,10 @@ final class ShardStates<V> {
 
     private boolean isPackable(V state) {
         return sleeping == null
-                && state instanceof FoldedState folded
+                && state instanceof IncrementalState folded
                 && !folded.changed()
-                && codec.resting(state)
-                && !codec.awake(state);
+                && codec.isIdle(state)
+                && !codec.mustStayInMemory(state);
     }
 
     private ByteBuf encode(String key, V state) {
@@ -97,10 +97,10 @@ final class ShardStates<V> {
         if (slot < 0) {
             codec.located(state, offset);
         }
-        if (codec.fades(state)) {
+        if (codec.canExpire(state)) {
             shard.fading.add(key);
         }
-        if (state instanceof FoldedState folded) {
+        if (state instanceof IncrementalState folded) {
             if (slot < 0) {
                 shard.unfolded.remove(key);
                 folded.folded(event == null ? 0 : event.readableBytes());
@@ -113,7 +113,7 @@ final class ShardStates<V> {
                 }
             } else {
                 folded.changed(number, slot, event == null ? 0 : event.readableBytes());
-                if (folded.foldDue() || codec.resting(state)) {
+                if (folded.isSnapshotDue() || codec.isIdle(state)) {
                     shard.unfolded.add(key);
                 }
             }

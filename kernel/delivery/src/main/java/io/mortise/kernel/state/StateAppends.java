@@ -89,20 +89,20 @@ final class StateAppends<V> {
         String key = event.key();
         V state = states.unpack(shard, key);
         int index = records.count();
-        FoldedState folded = state instanceof FoldedState known ? known : null;
+        IncrementalState folded = state instanceof IncrementalState known ? known : null;
         byte[] bytes = event.bytes();
         if (bytes == null) {
             records.delete(key, folded == null ? 0 : folded.slots);
             return new Applied(key, null, 0, -1, index);
         }
         ByteBuf given = Unpooled.wrappedBuffer(bytes);
-        if (codec.whole(given)) {
+        if (codec.isSnapshot(given)) {
             if (state != null && codec.outdated(state, given)) {
                 // This record has no effect, but its confirmation waits for the earlier ones.
                 records.deleteChanges(key, 1);
                 return null;
             }
-            ByteBuf whole = codec.instead(state, given);
+            ByteBuf whole = codec.snapshotToWrite(state, given);
             records.whole(key, whole);
             return new Applied(key, whole, 0, -1, index);
         }

@@ -12,7 +12,7 @@ import java.util.Objects;
 /**
  * Defines how events change the values of a {@link StateLog}. The same code handles replayed and
  * newly appended events. A state with incremental changes, and not only snapshots, is a {@link
- * FoldedState}.
+ * IncrementalState}.
  *
  * @param <V> the state under one key; may be mutable
  */
@@ -28,11 +28,11 @@ public interface StateCodec<V> {
 
     /** Returns true if the event can create a state. Other events only change an existing state. */
     default boolean begins(ByteBuf event) {
-        return whole(event);
+        return isSnapshot(event);
     }
 
     /** Returns the snapshot to write when a snapshot event is applied to the current state. */
-    default ByteBuf instead(@Nullable V current, ByteBuf event) {
+    default ByteBuf snapshotToWrite(@Nullable V current, ByteBuf event) {
         return event;
     }
 
@@ -59,7 +59,7 @@ public interface StateCodec<V> {
      * Returns true if the state is not expected to change soon, so that a snapshot should be
      * written.
      */
-    default boolean resting(V state) {
+    default boolean isIdle(V state) {
         return false;
     }
 
@@ -67,7 +67,7 @@ public interface StateCodec<V> {
      * Returns true if the state must stay an object in memory while it is not in use. Other idle
      * states are packed or moved to the index.
      */
-    default boolean awake(V state) {
+    default boolean mustStayInMemory(V state) {
         return true;
     }
 
@@ -86,7 +86,7 @@ public interface StateCodec<V> {
     default void tally(V state, int sign, long[] sums) {}
 
     /** Returns true if the state becomes obsolete over time without a further event. */
-    default boolean fades(V state) {
+    default boolean canExpire(V state) {
         return false;
     }
 
@@ -98,7 +98,7 @@ public interface StateCodec<V> {
     /**
      * Returns true if the event is a snapshot, whose result does not depend on the previous state.
      */
-    boolean whole(ByteBuf event);
+    boolean isSnapshot(ByteBuf event);
 
     /** Returns a sentence that explains to an operator the consequences of damaged events. */
     String afterDamage();

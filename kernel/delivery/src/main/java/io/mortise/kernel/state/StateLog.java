@@ -41,7 +41,7 @@ import java.util.function.Function;
  * A durable key-value store for small, authoritative state. An internal topic with one partition
  * for each shard stores the events, always with DISK durability. The resulting states are kept in
  * memory and rebuilt by replay at startup. The topic is compacted by key: a record is either a
- * snapshot of a whole state, or a change in its own slot ({@link FoldedState}) that the next
+ * snapshot of a whole state, or a change in its own slot ({@link IncrementalState}) that the next
  * snapshot supersedes. Thread-safe.
  *
  * @param <V> the state under one key, guarded by its shard's lock
@@ -62,7 +62,7 @@ public final class StateLog<V> {
     private final @Nullable OffloadedStates<V> sleeping;
     private final StateAppends<V> appends;
     private final StateReplay<V> replay;
-    private final StateTidying<V> tidying;
+    private final StateLogCleaner<V> tidying;
     private final List<Shard<V>> shards = new ArrayList<>();
     private volatile @Nullable Topic topic;
 
@@ -130,7 +130,7 @@ public final class StateLog<V> {
         var states = new ShardStates<>(codec, sleeping);
         this.appends = new StateAppends<>(this, codec, states, this::failed);
         this.replay = new StateReplay<>(this, codec, counters, sleeping, states, appends);
-        this.tidying = new StateTidying<>(codec, states, appends);
+        this.tidying = new StateLogCleaner<>(codec, states, appends);
         for (int i = 0; i < SHARDS; i++) {
             shards.add(new Shard<>(i));
         }
@@ -233,7 +233,7 @@ public final class StateLog<V> {
 
     /** Returns true if the event is a snapshot or a deletion. */
     boolean whole(ShardWriter.Event event) {
-        return event.bytes() == null || codec.whole(Unpooled.wrappedBuffer(event.bytes()));
+        return event.bytes() == null || codec.isSnapshot(Unpooled.wrappedBuffer(event.bytes()));
     }
 
     /**
@@ -366,7 +366,7 @@ public final class StateLog<V> {
     }
 
     /** Returns true if unused states are offloaded to an index. */
-    public boolean sleeps() {
+    public boolean offloadsStates() {
         return sleeping != null;
     }
 

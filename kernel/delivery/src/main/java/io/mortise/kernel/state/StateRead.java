@@ -100,12 +100,12 @@ public final class StateRead implements LogCursor.Reader {
     }
 
     @Override
-    public void goOn() {
+    public void resume() {
         // Called only after lost(), which has completed the read.
     }
 
     @Override
-    public boolean givesUp(Refusal refusal) {
+    public boolean onReadFailure(Refusal refusal) {
         boolean gone =
                 refusal.reason() == Reason.CORRUPT
                         || refusal.reason() == Reason.OFFSET_OUT_OF_RANGE;

@@ -38,7 +38,7 @@ final class StateReplay<V> {
     private static final int CONCURRENT_SHARDS = 2;
 
     /** The delay before a failed reload of a shard is retried. */
-    private static final long PATIENCE_NANOS = 2_000_000_000L;
+    private static final long RELOAD_RETRY_NANOS = 2_000_000_000L;
 
     private final StateLog<V> log;
     private final StateCodec<V> codec;
@@ -165,7 +165,7 @@ final class StateReplay<V> {
         shard.lock.lock();
         try {
             shard.epoch = epoch;
-            bury(shard, losses.lost());
+            writeTombstones(shard, losses.lost());
         } finally {
             shard.lock.unlock();
         }
@@ -182,7 +182,7 @@ final class StateReplay<V> {
     }
 
     /** Writes tombstones for states with a missing change, so that the log agrees with memory. */
-    private void bury(Shard<V> shard, Collection<String> lost) {
+    private void writeTombstones(Shard<V> shard, Collection<String> lost) {
         for (String key : lost) {
             StateRecords records = appends.records();
             records.delete(key, 0);
@@ -295,7 +295,7 @@ final class StateReplay<V> {
     }
 
     private long numberOf(@Nullable V state) {
-        return state instanceof FoldedState folded ? folded.number : 0;
+        return state instanceof IncrementalState folded ? folded.number : 0;
     }
 
     /**
@@ -330,7 +330,7 @@ final class StateReplay<V> {
                             } else {
                                 states.clear(shard);
                                 services.scheduler()
-                                        .schedule(() -> readAgain(shard), PATIENCE_NANOS);
+                                        .schedule(() -> readAgain(shard), RELOAD_RETRY_NANOS);
                             }
                         });
     }

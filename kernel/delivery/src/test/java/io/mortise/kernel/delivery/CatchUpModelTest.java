@@ -171,7 +171,7 @@ class CatchUpModelTest {
             long cut = end - random.nextLong(1 + end / 4);
             world.partition.loseEnd(cut);
             append(1 + random.nextInt(2_000));
-            sleeper.goOn(); // as if something had come for it
+            sleeper.proceed(); // as if something had come for it
             world.run(5_000);
             assertThat(sleeper.done()).as("%s caught up", filters).isTrue();
             Set<String> missing = new LinkedHashSet<>(world.scan(0, filters));

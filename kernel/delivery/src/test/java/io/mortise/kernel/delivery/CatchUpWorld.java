@@ -126,11 +126,11 @@ final class CatchUpWorld {
     }
 
     /** Reads what it missed, and is live then. */
-    final class Sleeper implements CatchUpReader.Taker {
+    final class Sleeper implements CatchUpReader.Receiver {
         final List<String> got = new ArrayList<>();
         long missed;
         private final DeliveryLoop home = loop;
-        private final List<Bound> bounds = new ArrayList<>();
+        private final List<SubscriberFilter> bounds = new ArrayList<>();
         private final List<String> filters;
         private @Nullable CatchUpReader reader;
 
@@ -144,7 +144,7 @@ final class CatchUpWorld {
             List<Feed> feeds = new ArrayList<>();
             home.feeds().addMatching(new AddressFilter("t/#"), feeds);
             reader = new CatchUpReader(this, feeds.getFirst(), from, 0);
-            goOn();
+            proceed();
         }
 
         void subscribe(String filter) {
@@ -167,7 +167,7 @@ final class CatchUpWorld {
         }
 
         @Override
-        public void goOn() {
+        public void proceed() {
             scheduler.execute(this::step);
         }
 
@@ -183,7 +183,7 @@ final class CatchUpWorld {
                 reading.end();
                 reader = null;
             } else if (more) {
-                goOn();
+                proceed();
             }
         }
 
@@ -194,7 +194,7 @@ final class CatchUpWorld {
         }
 
         @Override
-        public void overtaken(long offsets) {
+        public void onOffsetsLost(long offsets) {
             missed += offsets;
         }
 
@@ -208,7 +208,7 @@ final class CatchUpWorld {
             if (reader == null) {
                 got.add(record.offset() + " " + record.payload().toString(UTF_8));
             } else {
-                goOn();
+                proceed();
             }
         }
 

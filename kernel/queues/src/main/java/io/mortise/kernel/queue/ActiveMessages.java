@@ -5,7 +5,7 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordView;
-import io.mortise.kernel.queue.StoredQueue.Place;
+import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.QueueOptions;
 import io.netty.buffer.ByteBuf;
@@ -17,7 +17,7 @@ import java.util.List;
 /**
  * The active messages of one queue in one partition: those that are ready, in flight or delayed.
  * {@link MessageAttributes} are kept only for messages that have any. Confined to the queue's
- * executor ({@link QueueLane}).
+ * executor ({@link QueueExecutor}).
  */
 final class ActiveMessages extends MessageSource {
     /**
@@ -37,7 +37,7 @@ final class ActiveMessages extends MessageSource {
     /** Null until the first message is leased. */
     private @Nullable Leases leases;
 
-    ActiveMessages(Backlog backlog, Place from) {
+    ActiveMessages(Backlog backlog, PartitionState from) {
         this.backlog = backlog;
         this.inFlight = new InFlightMessages(from.handed, from.returns);
         if (from.leases != null) {
@@ -51,7 +51,7 @@ final class ActiveMessages extends MessageSource {
         waiting(lines.size(), 0);
     }
 
-    private void restoreLease(Place from, long offset, Leases.Stored lease) {
+    private void restoreLease(PartitionState from, long offset, Leases.Stored lease) {
         if (!from.left().remove(offset)) {
             from.done().add(offset); // Recovery has yet to read it, and must skip it.
         }
@@ -74,7 +74,7 @@ final class ActiveMessages extends MessageSource {
      * left} into their own sets.
      */
     private void restore(Offsets left, ByteBuf stored) {
-        MessageAttributes read = made();
+        MessageAttributes read = getOrCreateAttributes();
         read.read(stored.duplicate(), queue().limits(), left);
         read.dues.each(left::remove);
         queue().limits().delayed(read.dues.size());
@@ -120,10 +120,10 @@ final class ActiveMessages extends MessageSource {
     }
 
     /** Returns the message attributes, creating them if necessary. */
-    MessageAttributes made() {
+    MessageAttributes getOrCreateAttributes() {
         MessageAttributes known = messageAttributes;
         if (known == null) {
-            known = new MessageAttributes(queue().lane(), this::due, this::expired);
+            known = new MessageAttributes(queue().executor(), this::due, this::expired);
             messageAttributes = known;
         }
         return known;
@@ -139,14 +139,14 @@ final class ActiveMessages extends MessageSource {
      */
     void arrive(RecordView record, boolean live) {
         if (MessageAttributes.has(queue().limits(), record)) {
-            made().remember(queue().limits(), record);
+            getOrCreateAttributes().remember(queue().limits(), record);
             if (record.dueMillis() > queue().nowMillis()) {
                 delay(record.offset(), record.dueMillis());
                 return;
             }
         }
         boolean first = live && atOnce() && !over(record, AT_ONCE_MILLIS);
-        boolean atOnce = first && (order == null || order.frees(record)) && hand(null, record);
+        boolean atOnce = first && (order == null || order.isDeliverable(record)) && hand(null, record);
         if (!atOnce && over(record, 0)) {
             die(record.offset(), DeathReason.EXPIRED);
         } else if (!atOnce) {
@@ -194,23 +194,23 @@ final class ActiveMessages extends MessageSource {
     }
 
     private void delay(long offset, long untilMillis) {
-        made().dues.add(offset, untilMillis);
+        getOrCreateAttributes().dues.add(offset, untilMillis);
         queue().limits().delayed(1);
     }
 
     private boolean due(long offset) {
         queue().limits().delayed(-1);
         boolean cameBack = inFlight.counted(offset) > 0;
-        await(offset, cameBack ? -1 : queue().lane().times().nowMillis());
-        dispatcher().goOn();
+        await(offset, cameBack ? -1 : queue().executor().times().nowMillis());
+        dispatcher().scheduleDispatch();
         return true;
     }
 
     private boolean expired(long offset) {
-        if (inFlight.has(offset) || made().dues.contains(offset)) {
+        if (inFlight.has(offset) || getOrCreateAttributes().dues.contains(offset)) {
             return false; // Check again later: the message may become ready.
         }
-        if (lines.of(made().priority(offset)).remove(offset)) {
+        if (lines.of(getOrCreateAttributes().priority(offset)).remove(offset)) {
             die(offset, DeathReason.EXPIRED);
         }
         return true;
@@ -221,13 +221,13 @@ final class ActiveMessages extends MessageSource {
      * message is ready.
      */
     long oldestArrival() {
-        ReadyQueue oldest = lines.oldest(made());
-        return oldest == null ? Long.MAX_VALUE : made().arrival(oldest.first());
+        ReadyQueue oldest = lines.oldest(getOrCreateAttributes());
+        return oldest == null ? Long.MAX_VALUE : getOrCreateAttributes().arrival(oldest.first());
     }
 
     /** Drops the oldest ready message if the queue exceeds its length limit. */
     void dropOldest() {
-        ReadyQueue oldest = lines.oldest(made());
+        ReadyQueue oldest = lines.oldest(getOrCreateAttributes());
         if (oldest != null) {
             trim(oldest, oldest.first());
         }
@@ -236,7 +236,7 @@ final class ActiveMessages extends MessageSource {
     /** Drops the queue's first message, or returns false if the queue is within its limit. */
     private boolean trim(ReadyQueue from, long offset) {
         if (!queue().limits().overflows()) {
-            dispatcher().goOn();
+            dispatcher().scheduleDispatch();
             return false;
         }
         from.remove(offset);
@@ -249,7 +249,7 @@ final class ActiveMessages extends MessageSource {
         queue().counters().died(reason);
         if (options().keepsDead()) {
             forget(offset);
-            backlog.bury(offset, reason);
+            backlog.addDeadLetter(offset, reason);
         } else {
             done(offset);
         }
@@ -263,7 +263,7 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    boolean heldUp() {
+    boolean isBlocked() {
         return order != null
                 && !backlog.progress().behind()
                 && order.next(lines.of(0).waiting(), 0) < 0;
@@ -306,7 +306,7 @@ final class ActiveMessages extends MessageSource {
         if (hands && dispatcher().isTrimming()) {
             return trim(from, record.offset());
         }
-        if (hands && order != null && !order.frees(record)) {
+        if (hands && order != null && !order.isDeliverable(record)) {
             if (record.offset() == from.first()) {
                 from.see(record);
             }
@@ -370,7 +370,7 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    void retell() {
+    void requireSnapshot() {
         backlog.changes().retell();
         backlog.changed();
     }
@@ -452,7 +452,7 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    void comeBack(long offset, ReturnReason how) {
+    void requeue(long offset, ReturnReason how) {
         if (!inFlight.end(offset)) {
             return;
         }
@@ -471,7 +471,7 @@ final class ActiveMessages extends MessageSource {
             if (order != null) {
                 order.forget(offset);
             }
-            delay(offset, queue().lane().times().nowMillis() + delayMillis);
+            delay(offset, queue().executor().times().nowMillis() + delayMillis);
         } else {
             await(offset, -1);
         }

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 
 /**
  * The queue-side state of one consumer, as used by the {@link Dispatcher}. Confined to the queue's
- * executor ({@link QueueLane}). Only {@link #wanted} and {@link #settled} are called from the
+ * executor ({@link QueueExecutor}). Only {@link #wanted} and {@link #settled} are called from the
  * consumer's event loop.
  */
 final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
@@ -30,7 +30,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
 
     private final QueueReader queue;
     private final boolean forDead;
-    private final ConsumerEnd end;
+    private final ConsumerEndpoint end;
     private final Predicate<Address> readable;
     private final UnsettledMessages unsettled = new UnsettledMessages();
     private final ArrayDeque<DeliveryBatch> underWay = new ArrayDeque<>(2);
@@ -78,7 +78,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
      * @param readable tests whether the consumer is authorized to read an address
      */
     AttachedConsumer(
-            QueueReader queue, boolean forDead, ConsumerEnd end, Predicate<Address> readable) {
+            QueueReader queue, boolean forDead, ConsumerEndpoint end, Predicate<Address> readable) {
         this.queue = queue;
         this.forDead = forDead;
         this.end = end;
@@ -91,30 +91,30 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     }
 
     /** Returns the counterpart that runs on the consumer's event loop. */
-    ConsumerEnd end() {
+    ConsumerEndpoint end() {
         return end;
     }
 
     private Dispatcher dispatcher() {
-        return forDead ? queue.deadDesk() : queue.dispatcher();
+        return forDead ? queue.deadLetterDispatcher() : queue.dispatcher();
     }
 
     /** Registers this consumer with its dispatcher. */
     void attach() {
         dispatcher().consumers().attach(this);
-        dispatcher().goOnIfWaiting();
+        dispatcher().scheduleDispatchIfWaiting();
     }
 
     // Calls from the consumer's event loop.
 
     /** Schedules the processing of the consumer's pending commands. */
     void wanted() {
-        queue.lane().execute(this::drain);
+        queue.executor().execute(this::drain);
     }
 
     /** Runs {@code then} once all earlier settlements are durable. */
     void settled(Runnable then) {
-        queue.lane()
+        queue.executor()
                 .execute(
                         () -> {
                             drain();
@@ -124,17 +124,17 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
 
     private void drain() {
         end.commands().drain(this);
-        goOn();
+        resumeDispatch();
     }
 
     /** Resumes dispatching after the consumer may have gained capacity or returned a message. */
-    private void goOn() {
+    private void resumeDispatch() {
         dispatcher().consumers().changed(this);
-        dispatcher().goOnIfWaiting();
+        dispatcher().scheduleDispatchIfWaiting();
     }
 
     @Override
-    public void wish(ConsumerCommands.Kind kind, long number) {
+    public void onCommand(ConsumerCommands.Kind kind, long number) {
         if (closed && kind != ConsumerCommands.Kind.RESERVE) {
             return;
         }
@@ -188,7 +188,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
     }
 
-    private void reserve(ConsumerEnd.Reservation wanted) {
+    private void reserve(ConsumerEndpoint.Reservation wanted) {
         var reserved = new ReservedMessages(queue);
         for (long tag : wanted.tags()) {
             int at = closed ? -1 : unsettled.find(tag);
@@ -218,7 +218,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     private void comeBack(int at, ReturnReason how) {
         if (at >= 0) {
             long offset = unsettled.offset(at);
-            settle(at).comeBack(offset, how);
+            settle(at).requeue(offset, how);
         }
     }
 
@@ -262,7 +262,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
 
     private void arm(int at, long millis) {
         if (millis >= 0 && spec().settles()) {
-            TimerService<Timed> durations = queue.lane().durations();
+            TimerService<Timed> durations = queue.executor().durations();
             unsettled.setTimer(
                     at, durations.add(durations.nowMillis() + millis, this, unsettled.tag(at)));
         }
@@ -271,7 +271,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     private void disarm(int at) {
         int timer = unsettled.timer(at);
         if (timer != TimerWheel.NONE) {
-            queue.lane().durations().remove(timer);
+            queue.executor().durations().remove(timer);
             unsettled.setTimer(at, TimerWheel.NONE);
         }
     }
@@ -283,7 +283,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         unsettled.setTimer(at, TimerWheel.NONE);
         comeBack(at, ReturnReason.RELEASED);
         end.execute(() -> end.overdue(tag));
-        goOn();
+        resumeDispatch();
     }
 
     /** Resets the deadline of all unsettled messages to {@code millis} from now; -1 removes it. */
@@ -370,7 +370,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     }
 
     DeliveryMemory newDeliveryMemory() {
-        return new DeliveryMemory(queue.lane(), () -> dispatcher().goOn());
+        return new DeliveryMemory(queue.executor(), () -> dispatcher().scheduleDispatch());
     }
 
     /**
@@ -385,7 +385,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         DeliveryBatch deliveryBatch = filling;
         if (deliveryBatch == null) {
             deliveryBatch =
-                    new DeliveryBatch(refusals, lastTag + 1, queue.lane().delivery().nowMillis());
+                    new DeliveryBatch(refusals, lastTag + 1, queue.executor().delivery().nowMillis());
             filling = deliveryBatch;
         }
         if (reserved != null) {
@@ -416,13 +416,13 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         underWay.add(deliveryBatch);
         if (!end.execute(() -> end.show(deliveryBatch))) {
             close(takenTag); // The consumer's event loop has terminated.
-            dispatcher().goOnIfWaiting();
+            dispatcher().scheduleDispatchIfWaiting();
         }
     }
 
     private void lookedUp(long take) {
         lookedUp = Math.max(lookedUp, take);
-        dispatcher().goOn();
+        dispatcher().scheduleDispatch();
     }
 
     /** Completes the pending single-message requests with an empty result. */

@@ -5,7 +5,7 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.queue.StoredQueue.Place;
+import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.queue.DeathReason;
 
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one queue in one partition: its read position and the offsets of its remaining
  * active and dead messages. All other records before that position are settled or never belonged to
- * the queue. Confined to the queue's executor ({@link QueueLane}).
+ * the queue. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class Backlog {
     private final QueueReader queue;
     private final PartitionKey key;
-    private final Progress progress;
+    private final ReadPosition progress;
     private final PartitionChanges changes = new PartitionChanges();
     private final ActiveMessages active;
     private @Nullable DeadLetters dead;
@@ -28,10 +28,10 @@ final class Backlog {
     /** True if this backlog has changes that must be written to the state log. */
     boolean dirty;
 
-    Backlog(QueueReader queue, PartitionKey key, Place from) {
+    Backlog(QueueReader queue, PartitionKey key, PartitionState from) {
         this.queue = queue;
         this.key = key;
-        this.progress = new Progress(queue, from, queue.start(key));
+        this.progress = new ReadPosition(queue, from, queue.start(key));
         this.active = new ActiveMessages(this, from);
         if (!from.dead().isEmpty()) {
             dead = new DeadLetters(this, from.dead());
@@ -46,7 +46,7 @@ final class Backlog {
         return key;
     }
 
-    Progress progress() {
+    ReadPosition progress() {
         return progress;
     }
 
@@ -75,7 +75,7 @@ final class Backlog {
     }
 
     /** Keeps a message as a dead letter. */
-    void bury(long offset, DeathReason reason) {
+    void addDeadLetter(long offset, DeathReason reason) {
         if (queue.notes().durable()) {
             changes.die(DeadLetters.level(reason), offset);
         }
@@ -97,7 +97,7 @@ final class Backlog {
      * that the log lost, for example in a power failure.
      */
     long resumeAt(Partition partition) {
-        long end = Progress.end(partition);
+        long end = ReadPosition.end(partition);
         if (progress.unsettled()) {
             return end;
         }
@@ -111,7 +111,7 @@ final class Backlog {
         active.inFlight().cut(end);
         if (progress.beforeStart(end)) {
             queue.startAt(key, end);
-            queue.lane().execute(queue.notes()::again);
+            queue.executor().execute(queue.notes()::writeSnapshot);
         }
         return progress.cut(end);
     }
@@ -126,7 +126,7 @@ final class Backlog {
         }
         active.inFlight().cut(0);
         progress.beginAt(feed, offset);
-        active.retell();
+        active.requireSnapshot();
     }
 
     /** Returns true if no active or dead message remains. */
@@ -196,7 +196,7 @@ final class Backlog {
     }
 
     /**
-     * Returns true if the partition is stored as idle but no longer is, so that an {@link IdleMark}
+     * Returns true if the partition is stored as idle but no longer is, so that an {@link IdleCheckpoint}
      * would skip its messages.
      */
     boolean wokeUp() {
@@ -204,7 +204,7 @@ final class Backlog {
     }
 
     /** Returns true if a snapshot should be written instead of a delta. */
-    boolean wholeDue() {
+    boolean isSnapshotDue() {
         long left = active.size() + (dead == null ? 0 : dead.size());
         return changes.wholeDue(left, progress.looked());
     }

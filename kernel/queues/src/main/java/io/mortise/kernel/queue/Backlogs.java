@@ -5,7 +5,7 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.queue.StoredQueue.Place;
+import io.mortise.kernel.queue.StoredQueue.PartitionState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 /**
  * The state of one queue in all its partitions. Most queues have no messages in most partitions
  * most of the time, so such a partition is kept as an {@link IdlePartition} instead of a {@link
- * Backlog}. Confined to the queue's executor ({@link QueueLane}).
+ * Backlog}. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class Backlogs {
     /** The heap that an entry of {@link StoredQueue#places} takes. */
@@ -70,7 +70,7 @@ final class Backlogs {
     /**
      * Returns a partition's backlog, creating it from {@code place} if the partition is unknown.
      */
-    Backlog get(PartitionKey key, Place place) {
+    Backlog get(PartitionKey key, PartitionState place) {
         Backlog known = get(key);
         if (known == null) {
             known = new Backlog(queue, key, place);
@@ -125,7 +125,7 @@ final class Backlogs {
             if (!queue.ended()) {
                 queue.counters().recoveryBytes.add(recoveryBytes(rows) - recoveryBytes(resting));
             }
-            resting = queue.lane().shared(List.copyOf(rows));
+            resting = queue.executor().shared(List.copyOf(rows));
         }
     }
 
@@ -148,7 +148,7 @@ final class Backlogs {
 
     /** Recreates the backlogs of idle partitions whose topic was deleted, for cleanup. */
     void tidy() {
-        wake(it -> queue.lane().services().topics().find(it.key().topic()) == null);
+        wake(it -> queue.executor().services().topics().find(it.key().topic()) == null);
     }
 
     /** Replaces the backlogs that have no messages left with idle entries. */

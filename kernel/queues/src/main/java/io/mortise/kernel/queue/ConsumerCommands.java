@@ -23,7 +23,7 @@ final class ConsumerCommands {
         FAIL,
         /** Rejects the message with the given tag. */
         REJECT,
-        /** Reserves the messages of {@link ConsumerEnd#nextReservation}. The argument is unused. */
+        /** Reserves the messages of {@link ConsumerEndpoint#nextReservation}. The argument is unused. */
         RESERVE,
         /** Sets the duration in milliseconds for the next renewal or lease. */
         RENEW_FOR,
@@ -51,7 +51,7 @@ final class ConsumerCommands {
 
     /** Receives the commands in order. */
     interface Visitor {
-        void wish(Kind kind, long number);
+        void onCommand(Kind kind, long number);
     }
 
     private static final Kind[] KINDS = Kind.values();
@@ -104,7 +104,7 @@ final class ConsumerCommands {
             lock.unlock();
         }
         for (int i = 0; i < count; i++) {
-            visitor.wish(KINDS[wanted[i]], with[i]);
+            visitor.onCommand(KINDS[wanted[i]], with[i]);
         }
         otherKinds = wanted;
         otherNumbers = with;

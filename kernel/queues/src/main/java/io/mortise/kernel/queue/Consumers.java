@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /**
  * Selects the consumer for a queue's next message: round robin among the highest-priority consumers
  * that have capacity, or the single active consumer until it leaves. Confined to the queue's
- * executor ({@link QueueLane}).
+ * executor ({@link QueueExecutor}).
  */
 final class Consumers {
     private boolean single;

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * The dead letters of one queue in one partition, kept until a dead-letter consumer settles them.
- * Confined to the queue's executor ({@link QueueLane}).
+ * Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class DeadLetters extends MessageSource {
     /** The reasons, indexed by level - 1. Levels are stored, so the order must never change. */
@@ -59,7 +59,7 @@ final class DeadLetters extends MessageSource {
         reasons.add(level(reason), offset);
         line.add(offset, -1);
         dispatcher().waits(this);
-        dispatcher().goOn();
+        dispatcher().scheduleDispatch();
     }
 
     boolean contains(long offset) {
@@ -100,7 +100,7 @@ final class DeadLetters extends MessageSource {
 
     @Override
     Dispatcher dispatcher() {
-        return queue().deadDesk();
+        return queue().deadLetterDispatcher();
     }
 
     @Override
@@ -114,7 +114,7 @@ final class DeadLetters extends MessageSource {
     }
 
     @Override
-    boolean heldUp() {
+    boolean isBlocked() {
         return false;
     }
 
@@ -146,7 +146,7 @@ final class DeadLetters extends MessageSource {
     @Override
     boolean take(ReadyQueue from, RecordView record, boolean hands) {
         if (hands && queue().dispatcher().mayHaveExpiredBefore(record)) {
-            queue().dispatcher().goOn();
+            queue().dispatcher().scheduleDispatch();
             dispatcher().goOnAfterPause();
             return false;
         }
@@ -182,8 +182,8 @@ final class DeadLetters extends MessageSource {
     }
 
     @Override
-    void retell() {
-        backlog.active().retell();
+    void requireSnapshot() {
+        backlog.active().requireSnapshot();
     }
 
     @Override
@@ -208,11 +208,11 @@ final class DeadLetters extends MessageSource {
 
     @Override
     void reject(long offset) {
-        comeBack(offset, ReturnReason.FAILED);
+        requeue(offset, ReturnReason.FAILED);
     }
 
     @Override
-    void comeBack(long offset, ReturnReason how) {
+    void requeue(long offset, ReturnReason how) {
         if (inFlight.remove(offset)) {
             queue().limits().dead(-1);
             dispatcher().deaths().clear();

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 /**
  * The order in which a queue's waiting messages were dead-lettered. It is kept in memory only for
  * the first of them; the others follow in append order, which is also the correct order for expired
- * messages. Confined to the queue's executor ({@link QueueLane}).
+ * messages. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class DeathOrder {
     private static final int MAX_DEATHS = 4096;

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Reserves memory for the copy of a large message before a queue delivers it. While the reservation
  * is pending, the queue delivers nothing and the message stays in the log. Confined to the queue's
- * executor ({@link QueueLane}).
+ * executor ({@link QueueExecutor}).
  */
 final class DeliveryMemory implements MemoryBudget.Holder {
     /**
@@ -23,13 +23,13 @@ final class DeliveryMemory implements MemoryBudget.Holder {
      */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final QueueLane lane;
+    private final QueueExecutor lane;
     private final Runnable onGranted;
     private @Nullable Reservation reservation;
     private int reservedBytes;
     private long serial;
 
-    DeliveryMemory(QueueLane lane, Runnable onGranted) {
+    DeliveryMemory(QueueExecutor lane, Runnable onGranted) {
         this.lane = lane;
         this.onGranted = onGranted;
     }

@@ -16,7 +16,7 @@ import java.util.List;
 
 /**
  * Dispatches a queue's ready messages to its consumers. Active messages and dead letters have
- * separate dispatchers. Confined to the queue's executor ({@link QueueLane}).
+ * separate dispatchers. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class Dispatcher {
     private static final long PAUSE_NANOS = 1_000_000;
@@ -36,7 +36,7 @@ final class Dispatcher {
     Dispatcher(QueueReader queue, Consumers consumers) {
         this.queue = queue;
         this.consumers = consumers;
-        this.merge = new BacklogMerge(queue.lane().delivery(), queue, this::goOn);
+        this.merge = new BacklogMerge(queue.executor().delivery(), queue, this::scheduleDispatch);
     }
 
     Consumers consumers() {
@@ -60,7 +60,7 @@ final class Dispatcher {
     void forget(MessageSource source) {
         if (source.listed) {
             waiting.remove(source);
-            goOnIfWaiting();
+            scheduleDispatchIfWaiting();
         }
     }
 
@@ -79,17 +79,17 @@ final class Dispatcher {
     }
 
     /** Schedules a dispatch run if any source has pending work. */
-    void goOnIfWaiting() {
+    void scheduleDispatchIfWaiting() {
         if (!waiting.isEmpty()) {
-            goOn();
+            scheduleDispatch();
         }
     }
 
     /** Schedules a dispatch run unless one is already scheduled. */
-    void goOn() {
+    void scheduleDispatch() {
         if (!scheduled && !queue.ended()) {
             scheduled = true;
-            queue.lane().execute(this::pump);
+            queue.executor().execute(this::pump);
         }
     }
 
@@ -97,11 +97,11 @@ final class Dispatcher {
     void goOnAfterPause() {
         if (!pausing) {
             pausing = true;
-            queue.lane()
+            queue.executor()
                     .later(
                             () -> {
                                 pausing = false;
-                                goOn();
+                                scheduleDispatch();
                             },
                             PAUSE_NANOS);
         }
@@ -112,11 +112,11 @@ final class Dispatcher {
         if (queue.ended()) {
             return;
         }
-        queue.lane().delivery().beginBacklogRun(queue);
+        queue.executor().delivery().beginBacklogRun(queue);
         boolean more = queue.isFifo() ? dispatchInOrder() : stepEach(true);
-        queue.lane().delivery().endRun();
+        queue.executor().delivery().endRun();
         if (more) {
-            goOn();
+            scheduleDispatch();
         } else if (nothingReady()) {
             consumers.answer();
         }
@@ -227,7 +227,7 @@ final class Dispatcher {
 
     private boolean nothingReady() {
         for (MessageSource each : waiting) {
-            if (!each.heldUp()) {
+            if (!each.isBlocked()) {
                 return false;
             }
         }

@@ -5,7 +5,7 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.queue.StoredQueue.Place;
+import io.mortise.kernel.queue.StoredQueue.PartitionState;
 
 /** A partition in which a queue has no messages. The queue's read position is that of the feed. */
 record IdlePartition(Feed feed) {
@@ -15,7 +15,7 @@ record IdlePartition(Feed feed) {
 
     /** Recreates the backlog for a queue that may have messages in this partition again. */
     Backlog wake(QueueReader queue) {
-        Place place = new Place();
+        PartitionState place = new PartitionState();
         place.lookAsIdle(feed.committed());
         Backlog made = new Backlog(queue, key(), place);
         made.progress().follow(feed, place.looked);

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * The in-flight messages of one queue in one partition, and the return count of each message that
- * consumers have returned. Confined to the queue's executor ({@link QueueLane}).
+ * consumers have returned. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class InFlightMessages {
     private final Offsets inFlight = new Offsets();

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 /**
  * Decides which messages of one partition may be delivered in a queue that is ordered by key, where
  * only one consumer at a time has messages of a key. It tracks only the keys of in-flight and
- * skipped messages. Confined to the queue's executor ({@link QueueLane}).
+ * skipped messages. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class KeyOrder {
     /** The maximum number of skipped messages, at about 100 bytes each. Later messages wait. */
@@ -121,7 +121,7 @@ final class KeyOrder {
     /**
      * Returns true if a message may be delivered now. It must go to its {@link #holder}, if any.
      */
-    boolean frees(RecordView record) {
+    boolean isDeliverable(RecordView record) {
         if (!inherited.isEmpty()) {
             return false;
         }
@@ -166,7 +166,7 @@ final class KeyOrder {
         passedOver++;
     }
 
-    /** Records the delivery of a message that {@link #frees} has checked. */
+    /** Records the delivery of a message that {@link #isDeliverable} has checked. */
     void give(long offset, AttachedConsumer consumer) {
         Key key = known.get(offset);
         if (key != null) {

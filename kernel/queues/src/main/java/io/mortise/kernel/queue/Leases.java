@@ -10,7 +10,7 @@ import java.util.Map;
 /**
  * The messages of one partition that are in flight until a wall-clock time, independently of any
  * consumer (docs/adr/0069-leases-in-the-queue-log.md). Confined to the queue's executor ({@link
- * QueueLane}).
+ * QueueExecutor}).
  */
 final class Leases {
     /** A lease as it is stored. */
@@ -30,7 +30,7 @@ final class Leases {
 
     Leases(Backlog backlog) {
         this.backlog = backlog;
-        this.deadlines = new MessageTimes(backlog.queue().lane().times(), this::expire);
+        this.deadlines = new MessageTimes(backlog.queue().executor().times(), this::expire);
     }
 
     /** Restores a lease during recovery. */
@@ -75,7 +75,7 @@ final class Leases {
 
     private void expireIn(long offset, long millis) {
         if (millis > 0 || !expire(offset)) {
-            long now = backlog.queue().lane().times().nowMillis();
+            long now = backlog.queue().executor().times().nowMillis();
             deadlines.remove(offset);
             deadlines.add(offset, now + Math.min(millis, Long.MAX_VALUE - now));
             markChanged(offset);
@@ -90,8 +90,8 @@ final class Leases {
         ReturnReason reason =
                 interrupted.contains(offset) ? ReturnReason.UNSEEN : ReturnReason.RELEASED;
         remove(offset);
-        backlog.active().comeBack(offset, reason);
-        backlog.active().dispatcher().goOnIfWaiting();
+        backlog.active().requeue(offset, reason);
+        backlog.active().dispatcher().scheduleDispatchIfWaiting();
         return true;
     }
 
@@ -118,7 +118,7 @@ final class Leases {
     void cut(long from) {
         for (long offset = tokens.next(from); offset >= 0; offset = tokens.next(offset + 1)) {
             end(offset, QueueLease.Outcome.ACKNOWLEDGED);
-            backlog.active().retell(); // so that it is not stored as acknowledged
+            backlog.active().requireSnapshot(); // so that it is not stored as acknowledged
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 /**
  * The per-message attributes of a queue's remaining messages in one partition: priority, due time,
  * expiry time and, for a queue with a length limit, size and arrival order. Most queues need none
- * of them. Confined to the queue's executor ({@link QueueLane}).
+ * of them. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class MessageAttributes {
     private final OffsetsByLevel priorities = new OffsetsByLevel();
@@ -29,7 +29,7 @@ final class MessageAttributes {
     /** The expiry times of messages that have their own. */
     final MessageTimes expiries;
 
-    MessageAttributes(QueueLane lane, MessageTimes.Reached due, MessageTimes.Reached expired) {
+    MessageAttributes(QueueExecutor lane, MessageTimes.Reached due, MessageTimes.Reached expired) {
         dues = new MessageTimes(lane.times(), due);
         expiries = new MessageTimes(lane.times(), expired);
     }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /**
  * The messages of one queue and partition that go to one kind of consumer: either the active
- * messages or the dead letters. Confined to the queue's executor ({@link QueueLane}).
+ * messages or the dead letters. Confined to the queue's executor ({@link QueueExecutor}).
  */
 abstract class MessageSource {
     /** True if this source is in its dispatcher's list of sources with pending work. */
@@ -31,7 +31,7 @@ abstract class MessageSource {
     abstract boolean waits();
 
     /** Returns true if no ready message can be delivered until another message is settled. */
-    abstract boolean heldUp();
+    abstract boolean isBlocked();
 
     /** Returns the highest priority among the ready messages. */
     abstract int top();
@@ -74,7 +74,7 @@ abstract class MessageSource {
     abstract void gone(long offset);
 
     /** Requires a snapshot at the next write, because the changes cannot be stored as a delta. */
-    abstract void retell();
+    abstract void requireSnapshot();
 
     /** Returns a message's payload size in bytes, or 0 if it is not tracked. */
     abstract long sizeBytes(long offset);
@@ -91,7 +91,7 @@ abstract class MessageSource {
     abstract void reject(long offset);
 
     /** Requeues an in-flight message at its original position. */
-    abstract void comeBack(long offset, ReturnReason how);
+    abstract void requeue(long offset, ReturnReason how);
 
     /**
      * Returns a message's return count, or -1 if it may have been delivered an unknown number of

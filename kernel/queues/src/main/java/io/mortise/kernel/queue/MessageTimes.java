@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * Timers for messages of one partition, at most one per message. Confined to the queue's executor
- * ({@link QueueLane}).
+ * ({@link QueueExecutor}).
  */
 final class MessageTimes implements Timed {
     /** The delay before a callback that returned false is retried. */

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 
 /**
  * The thread-safe handle of a queue. It forwards operations to the queue's executor ({@link
- * QueueLane}).
+ * QueueExecutor}).
  */
 public sealed class NamedQueue implements Queue permits SourcedQueue {
     private static final long FIRST_CHECK_NANOS = 10_000_000L;
@@ -45,16 +45,16 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return reader;
     }
 
-    private QueueNotes notes() {
+    private QueueStateWriter notes() {
         return reader.notes();
     }
 
-    void begin(Collection<AddressFilter> filters, QueueNotes.Confirmation then) {
-        reader.lane().execute(() -> reader.begin(filters, then));
+    void begin(Collection<AddressFilter> filters, QueueStateWriter.Confirmation then) {
+        reader.executor().execute(() -> reader.begin(filters, then));
     }
 
     void resume(StoredQueue stored) {
-        reader.lane().execute(() -> reader.resume(stored));
+        reader.executor().execute(() -> reader.resume(stored));
     }
 
     /**
@@ -62,13 +62,13 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      */
     CompletableFuture<Void> caughtUp() {
         var done = new CompletableFuture<Void>();
-        reader.lane().execute(() -> checkCaughtUp(FIRST_CHECK_NANOS, done));
+        reader.executor().execute(() -> checkCaughtUp(FIRST_CHECK_NANOS, done));
         return done;
     }
 
     private void checkCaughtUp(long pauseNanos, CompletableFuture<Void> done) {
         if (reader.backlogs().anyBehind() && pauseNanos <= LAST_CHECK_NANOS) {
-            reader.lane().later(() -> checkCaughtUp(pauseNanos + pauseNanos / 2, done), pauseNanos);
+            reader.executor().later(() -> checkCaughtUp(pauseNanos + pauseNanos / 2, done), pauseNanos);
         } else {
             reader.rest();
             done.complete(null);
@@ -80,7 +80,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      * the latest changes.
      */
     void noteAgain() {
-        reader.lane().execute(notes()::again);
+        reader.executor().execute(notes()::writeSnapshot);
     }
 
     /** See {@link QueueStatistics#oldestMillis}. */
@@ -89,7 +89,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     void tidy() {
-        reader.lane()
+        reader.executor()
                 .execute(
                         () -> {
                             if (!reader.ended()) {
@@ -99,8 +99,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     /** Calls {@code then} when all earlier operations are durable. */
-    void whenDurable(QueueNotes.Confirmation then) {
-        reader.lane().execute(() -> notes().whenDurable(then));
+    void whenDurable(QueueStateWriter.Confirmation then) {
+        reader.executor().execute(() -> notes().whenDurable(then));
     }
 
     @Override
@@ -125,7 +125,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     <T> CompletionStage<T> ask(Executor executor, Task<T> task) {
         RepliedStage<T> reply = new RepliedStage<>(executor);
-        reader.lane()
+        reader.executor()
                 .execute(
                         () -> {
                             Refusal refusal = gone();
@@ -187,10 +187,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
             ConsumerSpec consumer,
             QueueListener listener,
             Predicate<Address> readable) {
-        ConsumerEnd end = new ConsumerEnd(consumer, listener);
+        ConsumerEndpoint end = new ConsumerEndpoint(consumer, listener);
         AttachedConsumer attached = new AttachedConsumer(reader, toDead, end, readable);
         end.attach(attached);
-        reader.lane()
+        reader.executor()
                 .execute(
                         () -> {
                             Refusal refusal = gone();
@@ -331,10 +331,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      * queue's executor.
      */
     void close(Refusal reason, Runnable then) {
-        reader.lane()
+        reader.executor()
                 .execute(
                         () -> {
-                            reader.lane().turn().run();
+                            reader.executor().turn().run();
                             notes().end();
                             reader.end(reason);
                             then.run();

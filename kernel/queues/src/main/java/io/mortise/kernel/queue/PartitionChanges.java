@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * The changes to a queue's state in one partition since the last write to the state log. Also
  * decides between writing a delta and a snapshot. Confined to the queue's executor ({@link
- * QueueLane}).
+ * QueueExecutor}).
  */
 final class PartitionChanges {
     /** A partition with at most this many messages is always written as a snapshot. */
@@ -84,7 +84,7 @@ final class PartitionChanges {
     }
 
     /**
-     * Returns true if the partition was last written as idle, so that the {@link IdleMark} applies.
+     * Returns true if the partition was last written as idle, so that the {@link IdleCheckpoint} applies.
      */
     boolean idle() {
         return idle;

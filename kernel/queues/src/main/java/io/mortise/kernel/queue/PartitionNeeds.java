@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The offsets of one partition that any queue still needs. {@link QueueRegistry#survey} fills it
- * in, one {@link QueueLane} at a time.
+ * in, one {@link QueueExecutor} at a time.
  */
 public final class PartitionNeeds {
     private final Topic topic;

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.CutWatch;
+import io.mortise.kernel.delivery.TruncationDetector;
 import io.mortise.kernel.delivery.Feed;
 
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.Objects;
 
 /**
  * Waits until a queue has read its partitions up to given offsets, so that it knows which of the
- * earlier records belong to it. Confined to the queue's executor ({@link QueueLane}).
+ * earlier records belong to it. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class ProgressBarrier implements Runnable {
     private static final long PAUSE_NANOS = 1_000_000L;
@@ -25,10 +25,10 @@ final class ProgressBarrier implements Runnable {
 
     /** A target offset, which is lowered if the log is truncated before it. */
     private static final class Goal {
-        final CutWatch cuts;
+        final TruncationDetector cuts;
         long offset;
 
-        Goal(CutWatch cuts, long offset) {
+        Goal(TruncationDetector cuts, long offset) {
             this.cuts = cuts;
             this.offset = offset;
         }
@@ -42,7 +42,7 @@ final class ProgressBarrier implements Runnable {
     void at(Backlog backlog, long offset) {
         Feed feed = backlog.progress().feed();
         if (feed != null && backlog.progress().looked() < offset) {
-            goals.put(backlog, new Goal(new CutWatch(feed.partition()), offset));
+            goals.put(backlog, new Goal(new TruncationDetector(feed.partition()), offset));
         }
     }
 
@@ -70,7 +70,7 @@ final class ProgressBarrier implements Runnable {
         if (goals.isEmpty() || queue.ended()) {
             then.forEach(Runnable::run);
         } else {
-            queue.lane().later(this, PAUSE_NANOS);
+            queue.executor().later(this, PAUSE_NANOS);
         }
     }
 

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.queue.StoredQueue.Place;
+import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.kernel.state.StateCodec;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
@@ -119,7 +119,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return out;
     }
 
-    /** See {@link IdleMark}. */
+    /** See {@link IdleCheckpoint}. */
     static ByteBuf mark(Map<PartitionKey, Long> looked) {
         ByteBuf out = Unpooled.buffer().writeByte(MARK).writeLong(0).writeInt(0);
         out.writeInt(looked.size());
@@ -157,7 +157,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         for (Backlog each : backlogs) {
             if (each.lost()) {
                 writePartition(out, each.key()).writeByte(GONE);
-            } else if (each.wholeDue()) {
+            } else if (each.isSnapshotDue()) {
                 writeAll(out, each);
             } else {
                 writeChanges(out, each);
@@ -304,7 +304,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                 case WHOLE_WITHIN -> queue.places.put(partition, readPlace(in.readLong(), in));
                 case CHANGES ->
                         applyChanges(
-                                queue.places.computeIfAbsent(partition, any -> new Place()), in);
+                                queue.places.computeIfAbsent(partition, any -> new PartitionState()), in);
                 case GONE -> queue.places.remove(partition);
                 case IDLE -> queue.places.put(partition, readIdle(in));
                 default ->
@@ -312,15 +312,15 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                                 "queue event has an unknown partition encoding: " + how);
             }
             if ((how & WITH_LEASES) != 0) {
-                Place place = Objects.requireNonNull(queue.places.get(partition));
+                PartitionState place = Objects.requireNonNull(queue.places.get(partition));
                 place.leases = place.leases == null ? new TreeMap<>() : place.leases;
                 Leases.read(in, place.leases);
             }
         }
     }
 
-    private static Place readPlace(long within, ByteBuf in) {
-        Place place = new Place();
+    private static PartitionState readPlace(long within, ByteBuf in) {
+        PartitionState place = new PartitionState();
         place.within = within;
         place.looked = in.readLong();
         place.handed = in.readLong();
@@ -331,34 +331,34 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return place;
     }
 
-    private static Place readIdle(ByteBuf in) {
-        Place place = new Place();
+    private static PartitionState readIdle(ByteBuf in) {
+        PartitionState place = new PartitionState();
         place.lookAsIdle(in.readLong());
         return place;
     }
 
-    private static void applyChanges(Place place, ByteBuf in) {
+    private static void applyChanges(PartitionState place, ByteBuf in) {
         place.handed = in.readLong();
         OffsetsByLevel.read(in).each(place::die);
         Offsets.read(in).each(place::acknowledge);
         readReturns(in, place);
     }
 
-    private static void readReturns(ByteBuf in, Place place) {
+    private static void readReturns(ByteBuf in, PartitionState place) {
         for (int i = in.readInt(); i > 0; i--) {
             place.comeBack(in.readLong(), in.readInt());
         }
     }
 
     @Override
-    public boolean whole(ByteBuf event) {
+    public boolean isSnapshot(ByteBuf event) {
         byte kind = event.getByte(event.readerIndex());
         return kind == STATE || kind == MARK;
     }
 
     /** Returns the snapshot event with the current change number, so that numbering continues. */
     @Override
-    public ByteBuf instead(@Nullable QueueRecord current, ByteBuf event) {
+    public ByteBuf snapshotToWrite(@Nullable QueueRecord current, ByteBuf event) {
         if (current == null) {
             return event;
         }

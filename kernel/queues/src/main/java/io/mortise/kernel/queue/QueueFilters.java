@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.Bound;
+import io.mortise.kernel.delivery.SubscriberFilter;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
@@ -29,7 +29,7 @@ import java.util.Set;
 
 /**
  * The filters of one queue. Feeds offer the matching records, and a record belongs to the queue if
- * the filter existed when it was published. Confined to the queue's executor ({@link QueueLane}).
+ * the filter existed when it was published. Confined to the queue's executor ({@link QueueExecutor}).
  * Only {@link #list} may be called from other threads.
  */
 final class QueueFilters {
@@ -48,7 +48,7 @@ final class QueueFilters {
     private int selectors;
 
     /** A subscribed filter with its optional selector. */
-    private record Held(Bound bound, @Nullable CompiledSelector selector) {
+    private record Held(SubscriberFilter bound, @Nullable CompiledSelector selector) {
         AddressFilter addresses() {
             return bound.filter();
         }
@@ -83,7 +83,7 @@ final class QueueFilters {
     }
 
     private DeliveryLoop delivery() {
-        return queue.lane().delivery();
+        return queue.executor().delivery();
     }
 
     /** Restores the stored filters during recovery. */
@@ -149,7 +149,7 @@ final class QueueFilters {
     }
 
     /** See {@link io.mortise.spi.queue.Queue#addFilter}. */
-    void add(QueueFilter filter, QueueNotes.Confirmation then) {
+    void add(QueueFilter filter, QueueStateWriter.Confirmation then) {
         Held known = filters.get(filter);
         ProgressBarrier growing = known == null ? null : young.get(known);
         if (growing != null) {
@@ -200,7 +200,7 @@ final class QueueFilters {
     }
 
     /** See {@link io.mortise.spi.queue.Queue#removeFilter}. */
-    void remove(QueueFilter filter, QueueNotes.Confirmation then) {
+    void remove(QueueFilter filter, QueueStateWriter.Confirmation then) {
         queue.upToDate(
                 () -> {
                     Held held = filters.get(filter);

@@ -11,7 +11,7 @@ import java.util.Collection;
 
 /**
  * Counts a queue's messages and checks them against its limits. Confined to the queue's executor
- * ({@link QueueLane}). Only {@link #accepts} may be called from other threads.
+ * ({@link QueueExecutor}). Only {@link #accepts} may be called from other threads.
  */
 final class QueueLimits {
     /** Above this state size, messages are delivered one at a time until the state shrinks. */
@@ -144,7 +144,7 @@ final class QueueLimits {
         return inFlight;
     }
 
-    QueueCounts counts(long oldestMillis, int consumers, Intake intake) {
+    QueueCounts counts(long oldestMillis, int consumers, ArrivalStats intake) {
         long bytes = options.maxBytes() >= 0 ? readyBytes : -1;
         return new QueueCounts(
                 ready,

@@ -10,7 +10,7 @@ import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordView;
 import io.mortise.kernel.delivery.Target;
-import io.mortise.kernel.queue.StoredQueue.Place;
+import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
@@ -31,16 +31,16 @@ import java.util.Map;
 /**
  * The core of one queue. The feeds of its {@link QueueFilters} supply the messages, one {@link
  * Backlog} per partition tracks those that remain, and its {@link Dispatcher} assigns them to
- * consumers. Confined to the queue's executor ({@link QueueLane}).
+ * consumers. Confined to the queue's executor ({@link QueueExecutor}).
  */
-final class QueueReader implements CatchUpReader.Taker {
-    private final QueueLane lane;
+final class QueueReader implements CatchUpReader.Receiver {
+    private final QueueExecutor executor;
 
     /** The topic of a topic queue, or null if the queue reads wherever its filters match. */
     private final @Nullable QueueSource source;
 
-    private final QueueNotes notes;
-    private final IdleMark idleMark;
+    private final QueueStateWriter notes;
+    private final IdleCheckpoint idleMark;
     private final QueueFilters filters;
     private final Backlogs backlogs = new Backlogs(this);
 
@@ -50,10 +50,10 @@ final class QueueReader implements CatchUpReader.Taker {
     private @Nullable Dispatcher dispatcher;
 
     /** The dispatcher for dead-letter consumers. */
-    private @Nullable Dispatcher deadDesk;
+    private @Nullable Dispatcher deadLetterDispatcher;
 
     private volatile QueueSpec spec;
-    private @Nullable Intake intake;
+    private @Nullable ArrivalStats intake;
     private boolean ended;
 
     /** The start offsets of a topic queue, by partition index. */
@@ -61,30 +61,30 @@ final class QueueReader implements CatchUpReader.Taker {
 
     private volatile long uncommittedFrom = StoredQueue.COMMITTED_ONLY;
 
-    QueueReader(String key, QueueSpec spec, @Nullable QueueSource source, QueueLane lane) {
+    QueueReader(String key, QueueSpec spec, @Nullable QueueSource source, QueueExecutor lane) {
         this.source = source;
         this.spec = spec;
-        this.lane = lane;
-        this.notes = new QueueNotes(this, key, spec.durable());
+        this.executor = lane;
+        this.notes = new QueueStateWriter(this, key, spec.durable());
         this.idleMark = lane.idleMark(key);
         this.filters = new QueueFilters(this);
     }
 
-    QueueLane lane() {
-        return lane;
+    QueueExecutor executor() {
+        return executor;
     }
 
-    QueueNotes notes() {
+    QueueStateWriter notes() {
         return notes;
     }
 
     /** Returns the shared checkpoint of this queue's positions in idle partitions. */
-    IdleMark idleMark() {
+    IdleCheckpoint idleMark() {
         return idleMark;
     }
 
     QueueCounters counters() {
-        return lane.counters();
+        return executor.counters();
     }
 
     QueueFilters filters() {
@@ -116,10 +116,10 @@ final class QueueReader implements CatchUpReader.Taker {
         return known;
     }
 
-    Intake intake() {
-        Intake known = intake;
+    ArrivalStats intake() {
+        ArrivalStats known = intake;
         if (known == null) {
-            known = new Intake();
+            known = new ArrivalStats();
             intake = known;
         }
         return known;
@@ -130,11 +130,11 @@ final class QueueReader implements CatchUpReader.Taker {
         return dispatcher == null ? 0 : dispatcher.consumers().count();
     }
 
-    Dispatcher deadDesk() {
-        Dispatcher known = deadDesk;
+    Dispatcher deadLetterDispatcher() {
+        Dispatcher known = deadLetterDispatcher;
         if (known == null) {
             known = new Dispatcher(this, new Consumers(false, counters()));
-            deadDesk = known;
+            deadLetterDispatcher = known;
             for (Backlog each : backlogs.busy()) {
                 DeadLetters dead = each.deadLetters();
                 if (dead != null) {
@@ -160,7 +160,7 @@ final class QueueReader implements CatchUpReader.Taker {
 
     /** Returns the wall-clock time of the current dispatch run. */
     long nowMillis() {
-        return lane.delivery().nowMillis();
+        return executor.delivery().nowMillis();
     }
 
     /**
@@ -184,7 +184,7 @@ final class QueueReader implements CatchUpReader.Taker {
     }
 
     @Override
-    public boolean judgesLifetimes() {
+    public boolean handlesExpiry() {
         return true;
     }
 
@@ -196,7 +196,7 @@ final class QueueReader implements CatchUpReader.Taker {
     // Creation and recovery.
 
     /** Starts a new queue and calls {@code then} once it is ready and, if durable, stored. */
-    void begin(Collection<AddressFilter> first, QueueNotes.Confirmation then) {
+    void begin(Collection<AddressFilter> first, QueueStateWriter.Confirmation then) {
         join();
         filters.begin(first, () -> notes.begin(then));
     }
@@ -207,7 +207,7 @@ final class QueueReader implements CatchUpReader.Taker {
      * @param everything a filter that matches every address of the topic
      * @param wanted the start offset of each partition, by index
      */
-    void begin(AddressFilter everything, Map<Integer, Long> wanted, QueueNotes.Confirmation then) {
+    void begin(AddressFilter everything, Map<Integer, Long> wanted, QueueStateWriter.Confirmation then) {
         join();
         filters.resume(List.of(everything.text()));
         for (Feed feed : filters.feeds()) {
@@ -232,7 +232,7 @@ final class QueueReader implements CatchUpReader.Taker {
             readUncommittedFrom(0);
         }
         backlog.seek(feed, start);
-        goOn(backlog);
+        dispatchIfPending(backlog);
     }
 
     /**
@@ -250,7 +250,7 @@ final class QueueReader implements CatchUpReader.Taker {
     /** Sets {@link #uncommittedFrom()}, which is stored only with a {@link #state} snapshot. */
     void readUncommittedFrom(long offset) {
         uncommittedFrom = offset;
-        lane.delivery().readUncommitted(this, readsUncommitted());
+        executor.delivery().readUncommitted(this, readsUncommitted());
     }
 
     /**
@@ -279,8 +279,8 @@ final class QueueReader implements CatchUpReader.Taker {
     }
 
     private void join() {
-        lane.delivery().join(this);
-        lane.holds().join(this);
+        executor.delivery().join(this);
+        executor.holds().join(this);
     }
 
     /** Resumes the queue from its stored state. */
@@ -291,13 +291,13 @@ final class QueueReader implements CatchUpReader.Taker {
         stored.places.forEach(this::resume);
         join();
         if (retains()) {
-            stored.places.keySet().forEach(lane.holds()::need);
+            stored.places.keySet().forEach(executor.holds()::need);
         }
         filters.resume(stored.filters);
         for (Feed feed : filters.feeds()) {
             takeUp(feed);
         }
-        backlogs.busy().forEach(this::goOn);
+        backlogs.busy().forEach(this::dispatchIfPending);
         if (options().maxBytes() >= 0) {
             backlogs.busy().forEach(SizeBackfill::begin);
         }
@@ -305,7 +305,7 @@ final class QueueReader implements CatchUpReader.Taker {
         rest();
     }
 
-    private void resume(PartitionKey partition, Place place) {
+    private void resume(PartitionKey partition, PartitionState place) {
         idleMark.apply(partition, place);
         PartitionChanges changes = backlogs.get(partition, place).changes();
         if (place.idle) {
@@ -316,10 +316,10 @@ final class QueueReader implements CatchUpReader.Taker {
     }
 
     /** Schedules a dispatch run if a partition has pending work. */
-    private void goOn(Backlog backlog) {
+    private void dispatchIfPending(Backlog backlog) {
         if (backlog.active().waits()) {
             dispatcher().waits(backlog.active());
-            dispatcher().goOn();
+            dispatcher().scheduleDispatch();
         }
     }
 
@@ -345,25 +345,25 @@ final class QueueReader implements CatchUpReader.Taker {
             notes.dirty(known);
         } else if (!feed.equals(known.progress().feed())) {
             if (known.progress().unsettled()
-                    || known.progress().looked() > Progress.end(feed.partition())) {
+                    || known.progress().looked() > ReadPosition.end(feed.partition())) {
                 notes.dirty(known);
             }
             known.progress().follow(feed, known.resumeAt(feed.partition()));
             known.progress().skipUnwanted();
         }
         follows(feed);
-        goOn(known);
+        dispatchIfPending(known);
     }
 
     private void follows(Feed feed) {
         if (retains()) {
-            lane.holds().need(feed.key());
+            executor.holds().need(feed.key());
         }
     }
 
     /** Returns a partition's backlog, creating it if necessary. */
     Backlog backlog(PartitionKey partition) {
-        return backlogs.get(partition, new Place());
+        return backlogs.get(partition, new PartitionState());
     }
 
     /**
@@ -408,8 +408,8 @@ final class QueueReader implements CatchUpReader.Taker {
 
     /** Returns the backlog for a partition that only receives copied stragglers. */
     Backlog stragglers(PartitionKey partition) {
-        lane.holds().need(partition);
-        Place place = new Place();
+        executor.holds().need(partition);
+        PartitionState place = new PartitionState();
         place.looked = Long.MAX_VALUE;
         return backlogs.get(partition, place);
     }
@@ -424,7 +424,7 @@ final class QueueReader implements CatchUpReader.Taker {
             intake().count(record);
             backlog.active().arrive(record, true);
             if (backlog.active().listed && dispatcher().consumers().room()) {
-                dispatcher().goOn();
+                dispatcher().scheduleDispatch();
             }
         }
     }
@@ -456,7 +456,7 @@ final class QueueReader implements CatchUpReader.Taker {
     }
 
     @Override
-    public void overtaken(long offsets) {
+    public void onOffsetsLost(long offsets) {
         // Not counted: it is unknown which of these records belonged to the queue.
     }
 
@@ -465,15 +465,15 @@ final class QueueReader implements CatchUpReader.Taker {
         if (dispatcher != null) {
             dispatcher.consumers().flush();
         }
-        if (deadDesk != null) {
-            deadDesk.consumers().flush();
+        if (deadLetterDispatcher != null) {
+            deadLetterDispatcher.consumers().flush();
         }
         limits().endRun(backlogs.busy());
     }
 
     @Override
-    public void goOn() {
-        dispatcher().goOn();
+    public void proceed() {
+        dispatcher().scheduleDispatch();
     }
 
     /**
@@ -483,8 +483,8 @@ final class QueueReader implements CatchUpReader.Taker {
         if (dispatcher != null) {
             dispatcher.firstMessageChanged();
         }
-        if (deadDesk != null) {
-            deadDesk.firstMessageChanged();
+        if (deadLetterDispatcher != null) {
+            deadLetterDispatcher.firstMessageChanged();
         }
     }
 
@@ -498,7 +498,7 @@ final class QueueReader implements CatchUpReader.Taker {
             if (oldest.oldestArrival() == OffsetTable.NONE
                     && isFifo()
                     && dispatcher().hasSeveralSources()) {
-                goOn(); // They arrived before the limit was set, so their order has to be read.
+                proceed(); // They arrived before the limit was set, so their order has to be read.
                 return;
             }
             oldest.dropOldest();
@@ -549,13 +549,13 @@ final class QueueReader implements CatchUpReader.Taker {
     }
 
     /** See {@link io.mortise.spi.queue.Queue#change}. */
-    void change(QueueOptions options, QueueNotes.Confirmation then) {
+    void change(QueueOptions options, QueueStateWriter.Confirmation then) {
         QueueSpec was = spec;
         spec = new QueueSpec(was.tenant(), was.name(), was.durable(), options, was.attributes());
         limits().change(options);
         dispatcher().consumers().change(was.options(), options);
-        if (deadDesk != null) {
-            deadDesk.consumers()
+        if (deadLetterDispatcher != null) {
+            deadLetterDispatcher.consumers()
                     .change(
                             was.options().withSingleActiveConsumer(false),
                             options.withSingleActiveConsumer(false));
@@ -565,7 +565,7 @@ final class QueueReader implements CatchUpReader.Taker {
             backlogs.busy().forEach(SizeBackfill::begin);
         }
         trim();
-        dispatcher().goOn();
+        dispatcher().scheduleDispatch();
         notes.note(QueueEvents.options(options), then);
     }
 
@@ -597,7 +597,7 @@ final class QueueReader implements CatchUpReader.Taker {
     }
 
     /**
-     * Stores the partitions that are no longer idle, before an {@link IdleMark} advances past their
+     * Stores the partitions that are no longer idle, before an {@link IdleCheckpoint} advances past their
      * messages.
      */
     void noteWoken() {
@@ -621,7 +621,7 @@ final class QueueReader implements CatchUpReader.Taker {
     }
 
     private boolean over(Backlog backlog) {
-        boolean deleted = lane.services().topics().find(backlog.key().topic()) == null;
+        boolean deleted = executor.services().topics().find(backlog.key().topic()) == null;
         boolean over = deleted || backlog.spent();
         if (over) {
             backlog.lose();
@@ -640,11 +640,11 @@ final class QueueReader implements CatchUpReader.Taker {
         if (dispatcher != null) {
             dispatcher.end(reason);
         }
-        if (deadDesk != null) {
-            deadDesk.end(reason);
+        if (deadLetterDispatcher != null) {
+            deadLetterDispatcher.end(reason);
         }
         filters.end();
-        lane.delivery().leave(this);
+        executor.delivery().leave(this);
         backlogs.end();
     }
 }

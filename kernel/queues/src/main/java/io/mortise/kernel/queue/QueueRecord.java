@@ -4,18 +4,18 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.state.FoldedState;
+import io.mortise.kernel.state.IncrementalState;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 
 /**
- * The state log's in-memory entry for one queue or one {@link IdleMark}. It holds a queue's full
+ * The state log's in-memory entry for one queue or one {@link IdleCheckpoint}. It holds a queue's full
  * state until the queue is resumed, and afterwards only its change numbers. Guarded by its shard's
  * lock.
  */
-final class QueueRecord extends FoldedState {
+final class QueueRecord extends IncrementalState {
     private final Map<PartitionKey, Long> mark;
     private @Nullable StoredQueue stored;
 

@@ -50,7 +50,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private static final String OWN = "$";
 
     /** The number of executors over which a tenant's queues are spread. */
-    private static final int LANES = 4;
+    private static final int EXECUTORS_PER_TENANT = 4;
 
     /** The approximate total number of partitions in one batch of resumed queues. */
     private static final int RESUMED_PLACES = 8_192;
@@ -58,13 +58,13 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private static final long TIDY_NANOS = 10_000_000_000L;
     private static final long CLOSE_SECONDS = 5;
 
-    private record LaneKey(TenantId tenant, int index) {}
+    private record ExecutorKey(TenantId tenant, int index) {}
 
     private final DeliveryServices services;
     private final QueueCounters counters;
     private final QueueEvents events = new QueueEvents();
     private final StateLog<QueueRecord> log;
-    private final Map<LaneKey, QueueLane> lanes = new ConcurrentHashMap<>();
+    private final Map<ExecutorKey, QueueExecutor> lanes = new ConcurrentHashMap<>();
     private final Map<String, NamedQueue> queues = new ConcurrentHashMap<>();
     private final SourcedQueues topicQueues;
     private volatile boolean open;
@@ -202,7 +202,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
 
     private void tidy() {
         queues.values().forEach(NamedQueue::tidy);
-        for (QueueLane lane : lanes.values()) {
+        for (QueueExecutor lane : lanes.values()) {
             lane.execute(lane.holds()::move);
             lane.execute(lane::moveIdleMarks);
         }
@@ -210,12 +210,12 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     }
 
     private NamedQueue make(String key, QueueSpec spec, @Nullable QueueSource source) {
-        LaneKey at = new LaneKey(spec.tenant(), log.shard(key).index % LANES);
-        QueueLane lane =
+        ExecutorKey at = new ExecutorKey(spec.tenant(), log.shard(key).index % EXECUTORS_PER_TENANT);
+        QueueExecutor lane =
                 lanes.computeIfAbsent(
                         at,
                         any ->
-                                new QueueLane(
+                                new QueueExecutor(
                                         services, spec.tenant(), log, counters, queues::remove));
         QueueReader reader = new QueueReader(key, spec, source, lane);
         return source == null ? new NamedQueue(reader) : new SourcedQueue(reader, source);
@@ -253,7 +253,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             String name,
             QueueSpec spec,
             @Nullable QueueSource source,
-            BiConsumer<NamedQueue, QueueNotes.Confirmation> begin,
+            BiConsumer<NamedQueue, QueueStateWriter.Confirmation> begin,
             Executor executor) {
         RepliedStage<Declared> reply = new RepliedStage<>(executor);
         if (!open) {
@@ -292,7 +292,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (QueueLane lane : lanes.values()) {
+        for (QueueExecutor lane : lanes.values()) {
             done = done.thenComposeAsync(_ -> lane.holds().survey(needs), lane::execute);
         }
         return done.handle((_, failure) -> failure == null && open);

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Computes the statistics of one queue. The age of the oldest ready message is not always known and
- * may have to be read from the log. Confined to the queue's executor ({@link QueueLane}). Only
+ * may have to be read from the log. Confined to the queue's executor ({@link QueueExecutor}). Only
  * {@link #oldestMillis} may be called from other threads.
  */
 final class QueueStatistics {
@@ -52,8 +52,8 @@ final class QueueStatistics {
         QueueCounts counts = counts();
         asks = looks > 0 && lacksAge(counts);
         if (asks) {
-            queue.dispatcher().goOn();
-            queue.lane().later(() -> take(then, looks - 1), LOOK_NANOS);
+            queue.dispatcher().scheduleDispatch();
+            queue.executor().later(() -> take(then, looks - 1), LOOK_NANOS);
         } else {
             then.accept(counts);
         }
@@ -69,7 +69,7 @@ final class QueueStatistics {
         oldestMillis = counts.oldestMillis();
         if (lacksAge(counts)) {
             asks = true;
-            queue.dispatcher().goOn();
+            queue.dispatcher().scheduleDispatch();
         }
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ready messages of one source and priority, in delivery order. They are read from the log when
  * a consumer has capacity, or to find the age of the first one. Confined to the queue's executor
- * ({@link QueueLane}).
+ * ({@link QueueExecutor}).
  */
 final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picker, Timed {
     private final MessageSource source;
@@ -122,7 +122,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         }
         if (removed > 0) {
             disarm();
-            source.retell();
+            source.requireSnapshot();
         }
         return removed;
     }
@@ -147,7 +147,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         long ttl = source.ttlMillis();
         if (ttl >= 0 && timer == TimerWheel.NONE) {
             timerMillis = startMillis + ttl;
-            timer = source.queue().lane().times().add(timerMillis, this, 0);
+            timer = source.queue().executor().times().add(timerMillis, this, 0);
         }
     }
 
@@ -169,7 +169,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     /** Cancels the expiry timer, so that the first message is checked again. */
     void disarm() {
         if (timer != TimerWheel.NONE) {
-            source.queue().lane().times().remove(timer);
+            source.queue().executor().times().remove(timer);
             timer = TimerWheel.NONE;
         }
     }
@@ -178,7 +178,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     public void due(long number) {
         timer = TimerWheel.NONE;
         source.dispatcher().waits(source);
-        goOn();
+        proceed();
     }
 
     // Reading.
@@ -195,7 +195,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
 
     @Override
     protected boolean isUnavailable() {
-        return source.queue().lane().partition(source.key()) == null
+        return source.queue().executor().partition(source.key()) == null
                 || (picking != null && picking.isUnavailable());
     }
 
@@ -212,7 +212,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
 
     @Override
     public String toString() {
-        Topic topic = source.queue().lane().services().topics().find(source.key().topic());
+        Topic topic = source.queue().executor().services().topics().find(source.key().topic());
         return topic == null
                 ? "a deleted topic"
                 : "topic '" + topic.name() + "' partition " + source.key().index();
@@ -230,10 +230,10 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
             return false;
         }
         if (picking == null) {
-            QueueLane lane = source.queue().lane();
+            QueueExecutor lane = source.queue().executor();
             Partition partition = lane.partition(source.key());
             if (partition == null) {
-                lane.delivery().later(this::goOn); // The partition has no leader yet.
+                lane.delivery().later(this::proceed); // The partition has no leader yet.
                 return false;
             }
             picking = new PickingReader(lane.delivery(), partition, this);
@@ -258,7 +258,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
 
     @Override
     public boolean take(RecordView record) {
-        source.queue().lane().delivery().touched(source.queue());
+        source.queue().executor().delivery().touched(source.queue());
         Dispatcher dispatcher = source.dispatcher();
         if (dispatcher.deaths().first() != null) {
             return source.take(this, record, true);
@@ -268,7 +268,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
         }
 
         if (source.queue().isFifo() && record.offset() != first()) {
-            goOn(); // An earlier message came back during the read.
+            proceed(); // An earlier message came back during the read.
             return false;
         }
         // A consumer may have gained capacity during the read; no further notification follows.
@@ -292,8 +292,8 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     }
 
     @Override
-    public void goOn() {
-        source.dispatcher().goOn();
+    public void proceed() {
+        source.dispatcher().scheduleDispatch();
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
 
 /**
  * The ready messages of one source, with one {@link ReadyQueue} per priority. Confined to the
- * queue's executor ({@link QueueLane}).
+ * queue's executor ({@link QueueExecutor}).
  */
 final class ReadyQueues {
     private final MessageSource source;

@@ -67,7 +67,7 @@ final class RecoveryIndexing {
     }
 
     /** A queue over a topic wants every record, so postings do not help it. */
-    private static Map<PartitionKey, StoredQueue.Place> places(QueueRecord record) {
+    private static Map<PartitionKey, StoredQueue.PartitionState> places(QueueRecord record) {
         StoredQueue queue = record.stored();
         return queue == null || queue.source != null ? Map.of() : queue.places;
     }

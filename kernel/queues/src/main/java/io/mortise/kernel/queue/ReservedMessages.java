@@ -31,14 +31,14 @@ public final class ReservedMessages {
      */
     public static CompletableFuture<ReservedMessages> of(
             QueueConsumer consumer, Collection<Long> tags) {
-        return ((ConsumerEnd) consumer).reserve(tags);
+        return ((ConsumerEndpoint) consumer).reserve(tags);
     }
 
     void add(MessageSource source, long offset) {
         var message = new QueuedMessage(queue.notes().key(), source.key(), offset);
         sources.add(source);
         messages.add(message);
-        queue.lane().reserved().add(message);
+        queue.executor().reserved().add(message);
     }
 
     void missed() {
@@ -63,7 +63,7 @@ public final class ReservedMessages {
      */
     public CompletableFuture<Boolean> end(boolean acknowledge) {
         var noted = new CompletableFuture<Boolean>();
-        queue.lane()
+        queue.executor()
                 .execute(
                         () -> {
                             for (int i = 0; i < messages.size(); i++) {
@@ -79,15 +79,15 @@ public final class ReservedMessages {
     }
 
     private void end(MessageSource source, QueuedMessage message, boolean acknowledge) {
-        queue.lane().reserved().remove(message);
+        queue.executor().reserved().remove(message);
         if (queue.ended()) {
             return;
         }
         if (acknowledge) {
             source.done(message.offset());
         } else {
-            source.comeBack(message.offset(), ReturnReason.RELEASED);
+            source.requeue(message.offset(), ReturnReason.RELEASED);
         }
-        source.dispatcher().goOnIfWaiting();
+        source.dispatcher().scheduleDispatchIfWaiting();
     }
 }

@@ -9,7 +9,7 @@ import io.mortise.spi.broker.Partition;
 
 /**
  * Reads the sizes of a partition's messages that arrived before the queue had a byte limit.
- * Confined to the queue's executor ({@link QueueLane}).
+ * Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class SizeBackfill implements PickingReader.Picker, Runnable {
     private final ActiveMessages active;
@@ -18,14 +18,14 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
 
     SizeBackfill(ActiveMessages active, Partition partition) {
         this.active = active;
-        this.reader = new PickingReader(active.queue().lane().delivery(), partition, this);
+        this.reader = new PickingReader(active.queue().executor().delivery(), partition, this);
     }
 
     /** Starts reading the missing sizes of a backlog's messages. */
     static void begin(Backlog backlog) {
-        Partition partition = backlog.queue().lane().partition(backlog.key());
+        Partition partition = backlog.queue().executor().partition(backlog.key());
         if (partition != null) {
-            new SizeBackfill(backlog.active(), partition).goOn();
+            new SizeBackfill(backlog.active(), partition).proceed();
         }
     }
 
@@ -36,18 +36,18 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
         if (queue.ended() || queue.options().maxBytes() < 0) {
             return;
         }
-        queue.lane().delivery().beginRun();
+        queue.executor().delivery().beginRun();
         boolean more = reader.step();
-        queue.lane().delivery().endRun();
+        queue.executor().delivery().endRun();
         queue.trim();
         if (more) {
-            goOn();
+            proceed();
         }
     }
 
     @Override
-    public void goOn() {
-        active.queue().lane().execute(this);
+    public void proceed() {
+        active.queue().executor().execute(this);
     }
 
     @Override
@@ -61,7 +61,7 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
     @Override
     public boolean take(RecordView record) {
         next = record.offset() + 1;
-        active.made().weigh(record);
+        active.getOrCreateAttributes().weigh(record);
         if (!active.inFlight().has(record.offset())) {
             active.waiting(0, record.payloadBytes());
         }
@@ -69,7 +69,7 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
     }
 
     private boolean unweighed(long offset) {
-        return !active.made().weighed(offset);
+        return !active.getOrCreateAttributes().weighed(offset);
     }
 
     @Override

@@ -31,11 +31,11 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
     }
 
     /** Starts a new queue at the given offsets, by partition index. */
-    void begin(Topic topic, Map<Integer, Long> starts, QueueNotes.Confirmation then) {
+    void begin(Topic topic, Map<Integer, Long> starts, QueueStateWriter.Confirmation then) {
         var everything =
                 new AddressFilter(
                         TopicNames.keyIsAddress(topic.name()) ? "#" : topic.name() + "/#");
-        reader().lane().execute(() -> reader().begin(everything, starts, then));
+        reader().executor().execute(() -> reader().begin(everything, starts, then));
     }
 
     @Override
@@ -49,7 +49,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
      */
     @Override
     void tidy() {
-        QueueLane lane = reader().lane();
+        QueueExecutor lane = reader().executor();
         if (lane.services().topics().find(source.topic()) == null) {
             delete(false, false, lane::execute);
         } else {
@@ -121,7 +121,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                     for (Feed feed : feeds()) {
                         if (feed.key().index() == partition) {
                             reader().seek(feed, offset);
-                            reader().notes().again();
+                            reader().notes().writeSnapshot();
                             reader().notes().whenDurable(it -> complete(reply, null, it));
                             return;
                         }
@@ -160,7 +160,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                                         enabled
                                                 ? backlog.progress().looked()
                                                 : StoredQueue.COMMITTED_ONLY);
-                        reader().notes().again();
+                        reader().notes().writeSnapshot();
                     }
                     reader().notes().whenDurable(it -> complete(reply, null, it));
                 });
@@ -198,7 +198,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         Leases leases = backlog.active().leases();
         if (leases != null && leases.contains(lease)) {
             change.accept(leases);
-            reader().dispatcher().goOnIfWaiting();
+            reader().dispatcher().scheduleDispatchIfWaiting();
             return QueueLease.Result.APPLIED;
         }
         boolean read = offset < backlog.progress().looked() || backlog.doneBefore(offset);
@@ -209,7 +209,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
 
     @Override
     public void interruptLeases() {
-        reader().lane().execute(() -> reader().backlogs().busy().forEach(SourcedQueue::interrupt));
+        reader().executor().execute(() -> reader().backlogs().busy().forEach(SourcedQueue::interrupt));
     }
 
     private static void interrupt(Backlog backlog) {

@@ -19,14 +19,14 @@ import java.util.Set;
 
 /** The stored state of a durable queue, as read during recovery. Not thread-safe. */
 final class StoredQueue {
-    /** {@link Place#looked} in a partition that had no leader when a filter was added. */
+    /** {@link PartitionState#looked} in a partition that had no leader when a filter was added. */
     static final long UNSETTLED = -1;
 
     /** The value of {@link #uncommittedFrom} for a queue that reads committed records only. */
     static final long COMMITTED_ONLY = Long.MAX_VALUE;
 
     /** The queue's stored state in one partition. */
-    static final class Place {
+    static final class PartitionState {
         /** The offset below which the queue has read all records that became visible. */
         long looked;
 
@@ -38,7 +38,7 @@ final class StoredQueue {
         /** The offset below which messages may have been delivered. */
         long handed;
 
-        /** True if the queue also has no messages below the {@link IdleMark} of its shard. */
+        /** True if the queue also has no messages below the {@link IdleCheckpoint} of its shard. */
         boolean idle;
 
         // Null while empty, because most queues have no messages in most partitions.
@@ -132,7 +132,7 @@ final class StoredQueue {
     long uncommittedFrom = COMMITTED_ONLY;
 
     final Set<String> filters = new LinkedHashSet<>();
-    final Map<PartitionKey, Place> places = new HashMap<>();
+    final Map<PartitionKey, PartitionState> places = new HashMap<>();
 
     StoredQueue(QueueSpec spec) {
         this.spec = spec;
@@ -140,7 +140,7 @@ final class StoredQueue {
 
     /** Applies a transaction's acknowledgement. Has no effect if it was already applied. */
     void acknowledge(QueuedMessage message) {
-        Place place = places.get(message.partition());
+        PartitionState place = places.get(message.partition());
         if (place != null && !place.idle) {
             place.acknowledge(message.offset());
         }

@@ -21,7 +21,7 @@ import java.util.List;
 /**
  * Copies stragglers, the few messages that queues still need from the oldest part of a partition,
  * to the end of an internal topic so that retention can proceed. Each message is copied once for
- * all queues of a {@link QueueLane}. Confined to the executor of those queues.
+ * all queues of a {@link QueueExecutor}. Confined to the executor of those queues.
  */
 final class StragglerCopy implements PickingReader.Picker, Runnable {
     /** Retention has to wait if more than one in this many records is still needed. */
@@ -33,7 +33,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     private static final int MAX_WRITING = 256;
     private static final long PAUSE_NANOS = 1_000_000_000;
 
-    private final QueueLane lane;
+    private final QueueExecutor lane;
     private final Partition partition;
     private final PartitionKey key;
     private final long from;
@@ -58,7 +58,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
      * @param then called when no record below {@code to} is needed any more and that state is
      *     durable
      */
-    StragglerCopy(QueueLane lane, Partition partition, long from, long to, Runnable then) {
+    StragglerCopy(QueueExecutor lane, Partition partition, long from, long to, Runnable then) {
         this.lane = lane;
         this.partition = partition;
         this.key = PartitionKey.of(partition);
@@ -113,7 +113,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         }
         for (Backlog each : backlogs()) {
             Stragglers stragglers = new Stragglers(each);
-            if (LaneRetention.unseen(each) < to || stragglers.keepPlaces(to)) {
+            if (QueueRetentionHolds.unseen(each) < to || stragglers.keepPlaces(to)) {
                 return false;
             }
             left += stragglers.count(to, most + 1);
@@ -126,14 +126,14 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         boolean more = reader.step();
         lane.delivery().endRun();
         if (more) {
-            goOn();
+            proceed();
         } else {
             endIfDone();
         }
     }
 
     @Override
-    public void goOn() {
+    public void proceed() {
         lane.execute(this::step);
     }
 
@@ -170,7 +170,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
             return false;
         }
         Copy copy = new Copy(into, record.offset());
-        ByteBuf batch = record.alone();
+        ByteBuf batch = record.toSingleRecordBatch();
         boolean answered =
                 into.append(
                         targetPartition,
@@ -238,7 +238,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         }
         List<Backlog> changed = backlogs();
         int[] missing = {changed.size() + 1};
-        QueueNotes.Confirmation noted =
+        QueueStateWriter.Confirmation noted =
                 refusal -> {
                     missing[0]--;
                     if (missing[0] == 0) {

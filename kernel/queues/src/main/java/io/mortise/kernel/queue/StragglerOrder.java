@@ -10,7 +10,7 @@ import java.util.PriorityQueue;
 /**
  * Restores the order of ready messages that were {@linkplain StragglerCopy copied} from several
  * partitions into one. Each copy is read once for its merge key before any is delivered. Confined
- * to the queue's executor ({@link QueueLane}).
+ * to the queue's executor ({@link QueueExecutor}).
  */
 final class StragglerOrder {
     private record Copy(long key, long originalOffset, long offset) {}

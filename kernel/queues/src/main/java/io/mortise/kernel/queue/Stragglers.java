@@ -5,7 +5,7 @@ package io.mortise.kernel.queue;
 
 /**
  * A view of the active and dead messages that remain in one queue and partition, used to find and
- * move the oldest ones. Confined to the queue's executor ({@link QueueLane}).
+ * move the oldest ones. Confined to the queue's executor ({@link QueueExecutor}).
  */
 final class Stragglers {
     private final Backlog backlog;
@@ -61,7 +61,7 @@ final class Stragglers {
             return; // The message was settled during the copy.
         }
         QueueReader queue = backlog.queue();
-        if (queue.lane()
+        if (queue.executor()
                 .reserved()
                 .contains(new QueuedMessage(queue.notes().key(), backlog.key(), offset))) {
             return; // A transaction refers to this offset; the message is copied again later.
@@ -74,7 +74,7 @@ final class Stragglers {
             moveLiving(offset, to, there);
         }
         backlog.settled(offset);
-        to.active().retell();
+        to.active().requireSnapshot();
     }
 
     private void moveLiving(long offset, Backlog to, long there) {
@@ -82,7 +82,7 @@ final class Stragglers {
         int priority = messageAttributes == null ? 0 : messageAttributes.priority(offset);
         boolean waited = active.lines().of(priority).remove(offset);
         if (messageAttributes != null) {
-            messageAttributes.move(offset, to.active().made(), there);
+            messageAttributes.move(offset, to.active().getOrCreateAttributes(), there);
         }
         if (active.inFlight().end(offset)) {
             to.active().inFlight().give(there);

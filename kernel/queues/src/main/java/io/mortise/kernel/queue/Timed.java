@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-/** The callback for timers of a {@link QueueLane}. */
+/** The callback for timers of a {@link QueueExecutor}. */
 interface Timed {
     /**
      * Called when a timer expires.

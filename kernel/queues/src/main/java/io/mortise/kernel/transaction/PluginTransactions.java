@@ -118,7 +118,7 @@ public final class PluginTransactions {
         lane.execute(
                 () -> {
                     waiting.add(committer -> commit(committer, batches, reserved, outcome));
-                    goOn();
+                    serveWaiting();
                 });
         return outcome;
     }
@@ -174,11 +174,11 @@ public final class PluginTransactions {
         lane.execute(
                 () -> {
                     idle.push(committer);
-                    goOn();
+                    serveWaiting();
                 });
     }
 
-    private void goOn() {
+    private void serveWaiting() {
         while (!idle.isEmpty() && !waiting.isEmpty()) {
             waiting.remove().accept(idle.pop());
         }

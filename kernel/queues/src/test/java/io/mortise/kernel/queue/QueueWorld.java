@@ -11,7 +11,7 @@ import io.mortise.kernel.delivery.LoopTurn;
 import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.PublishSequence;
 import io.mortise.kernel.delivery.Publisher;
-import io.mortise.kernel.delivery.Publishing;
+import io.mortise.kernel.delivery.PublishingClient;
 import io.mortise.kernel.delivery.RetainedSink;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.spi.Registration;
@@ -241,7 +241,7 @@ final class QueueWorld {
         }
     }
 
-    private static final class Someone implements Publishing {
+    private static final class Someone implements PublishingClient {
         private final PublishSequence sequence = new PublishSequence();
 
         @Override

@@ -54,7 +54,7 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
         }
 
         @Override
-        public boolean whole(ByteBuf event) {
+        public boolean isSnapshot(ByteBuf event) {
             return true;
         }
 

@@ -6,7 +6,7 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.LoopContext;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.Publishing;
+import io.mortise.kernel.delivery.PublishingClient;
 import io.mortise.kernel.delivery.SequencedListener;
 import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.spi.Refusal;
@@ -34,7 +34,7 @@ final class InboundPublishes {
     private final SessionHost host;
     private final LoopContext context;
     private final Journal journal;
-    private final Publishing publisher;
+    private final PublishingClient publisher;
     private final Runnable onEnd;
     private final long incarnation;
     private long sequence;
@@ -49,7 +49,7 @@ final class InboundPublishes {
             SessionHost host,
             LoopContext context,
             Journal journal,
-            Publishing publisher,
+            PublishingClient publisher,
             ResumedState resumed,
             Runnable onEnd) {
         this.onEnd = onEnd;

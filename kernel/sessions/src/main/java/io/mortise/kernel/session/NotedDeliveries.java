@@ -111,7 +111,7 @@ final class NotedDeliveries {
                 refusal -> {
                     if (refusal == null) {
                         fresh.durable = true;
-                        session.goOn();
+                        session.proceed();
                     } else {
                         session.fail(refusal);
                     }
@@ -189,10 +189,10 @@ final class NotedDeliveries {
 
     private void loaded(Entry entry, RetainedPlace retained, List<byte @Nullable []> bytes) {
         if (bytes.isEmpty()) {
-            session.context().delivery.later(this::goOn);
+            session.context().delivery.later(this::resume);
             return;
         }
-        goOn();
+        resume();
         if (session.closed() || inFlight.find(entry.id()) < 0) {
             return;
         }
@@ -226,7 +226,7 @@ final class NotedDeliveries {
         Partition partition = topic.partition(in.index());
         waiting = true;
         if (partition == null) {
-            session.context().delivery.later(this::goOn); // The partition has no leader yet.
+            session.context().delivery.later(this::resume); // The partition has no leader yet.
             return;
         }
         inside = true;
@@ -248,7 +248,7 @@ final class NotedDeliveries {
             found(entry, record);
         }
         if (!inside) {
-            session.goOn();
+            session.proceed();
         }
     }
 
@@ -285,8 +285,8 @@ final class NotedDeliveries {
         return session.hand(record.present(sent.qos(), retainFlag, again, entry.id(), identifiers));
     }
 
-    private void goOn() {
+    private void resume() {
         waiting = false;
-        session.goOn();
+        session.proceed();
     }
 }

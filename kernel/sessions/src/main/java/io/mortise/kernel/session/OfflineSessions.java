@@ -7,7 +7,7 @@ import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.LoopContext;
 import io.mortise.kernel.delivery.LoopContexts;
 import io.mortise.kernel.delivery.PublishSequence;
-import io.mortise.kernel.delivery.Publishing;
+import io.mortise.kernel.delivery.PublishingClient;
 import io.mortise.kernel.delivery.SingleMessage;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
@@ -139,7 +139,7 @@ final class OfflineSessions {
 
     /** Schedules the next deadline of a session whose connection has ended. */
     void disconnected(String key) {
-        if (log.sleeps()) {
+        if (log.offloadsStates()) {
             background.execute(() -> remember(key, due(key)));
         } else {
             remember(key, due(key));
@@ -397,7 +397,7 @@ final class OfflineSessions {
 
     /** Publishes a will on behalf of a disconnected client. */
     record WillPublisher(Principal principal, String host, String id, PublishSequence sequence)
-            implements Publishing {
+            implements PublishingClient {
         WillPublisher(Principal principal, String host, String id) {
             this(principal, host, id, new PublishSequence());
         }

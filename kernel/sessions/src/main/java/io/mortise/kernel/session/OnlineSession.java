@@ -46,7 +46,7 @@ import java.util.Map;
  * the session's event loop.
  */
 final class OnlineSession
-        implements Session, ClientSubscriber, CatchUpReader.Taker, ClientPublisher.Client {
+        implements Session, ClientSubscriber, CatchUpReader.Receiver, ClientPublisher.Client {
     /** Notified when the session has detached from the feeds of its event loop. */
     @FunctionalInterface
     interface EndListener {
@@ -299,7 +299,7 @@ final class OnlineSession
         countSubscriptions();
         places.takeUp(host.tables().newest(tenant()));
         noted.takeUp(resumed);
-        goOn();
+        proceed();
     }
 
     @Override
@@ -308,7 +308,7 @@ final class OnlineSession
             return;
         }
         if (places.takeUp(feed)) {
-            goOn();
+            proceed();
         }
     }
 
@@ -360,7 +360,7 @@ final class OnlineSession
         saver.matched(feed);
         if (!places.allLive() && places.behind(feed)) {
             places.backlogGrew();
-            goOn();
+            proceed();
             return;
         }
         boolean taken =
@@ -369,7 +369,7 @@ final class OnlineSession
             LogPosition next = early ? feed.position() : record.position();
             long qos0Next = early ? record.offset() : Math.max(next.offset(), feed.sequenced());
             places.fallBehind(feed, next, fallBack(qos0Next, record, early));
-            goOn();
+            proceed();
         }
     }
 
@@ -409,21 +409,21 @@ final class OnlineSession
     @Override
     public void lost(Feed feed, long offsets) {
         if (!places.behind(feed) && subscriptions.mayHold(feed.topic())) {
-            overtaken(offsets);
+            onOffsetsLost(offsets);
         }
     }
 
     // Catch-up delivery.
 
     @Override
-    public void overtaken(long offsets) {
+    public void onOffsetsLost(long offsets) {
         if (keepsPosition()) {
             host.counters().overtaken.add(offsets);
         }
     }
 
     @Override
-    public void goOn() {
+    public void proceed() {
         if (!pumpScheduled && !closed) {
             pumpScheduled = true;
             context.turn.loop().execute(this::pump);
@@ -444,7 +444,7 @@ final class OnlineSession
             if (retained.done()) {
                 catchUp();
             }
-            shared.goOn();
+            shared.proceed();
         }
         context.delivery.endRun();
         if (places.partitionsBehind() <= ResumeThrottle.FREE_PARTITIONS) {
@@ -459,7 +459,7 @@ final class OnlineSession
             filterStarts().clear();
         }
         if (more && !blocked()) {
-            goOn();
+            proceed();
         }
     }
 
@@ -508,7 +508,7 @@ final class OnlineSession
         }
         inFlight.remove(slot);
         saver.acknowledged();
-        goOnIfBehind();
+        resumeIfBehind();
     }
 
     /** Returns the slot of an identifier that was sent to the receiver, or -1 if there is none. */
@@ -517,11 +517,11 @@ final class OnlineSession
         return slot >= 0 && inFlight.state(slot) == InFlight.RESERVED ? -1 : slot;
     }
 
-    private void goOnIfBehind() {
+    private void resumeIfBehind() {
         if (!places.allLive() || !noted.done() || !retained.done()) {
-            goOn();
+            proceed();
         }
-        shared.goOn();
+        shared.proceed();
     }
 
     @Override
@@ -539,7 +539,7 @@ final class OnlineSession
     @Override
     public void resume() {
         if (outgoing.unblock()) {
-            goOnIfBehind();
+            resumeIfBehind();
         }
     }
 

@@ -285,7 +285,7 @@ final class PositionTables {
         }
 
         @Override
-        public boolean whole(ByteBuf event) {
+        public boolean isSnapshot(ByteBuf event) {
             return true;
         }
 

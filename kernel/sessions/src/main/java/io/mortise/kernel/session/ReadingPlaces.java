@@ -185,7 +185,7 @@ final class ReadingPlaces {
     private void readFrom(Feed feed, LogPosition from) {
         CatchUpReader reader =
                 new CatchUpReader(session, feed, from, feed.partition().logEndOffset());
-        reader.passOver(resumed.finished(feed.key()));
+        reader.skipOffsets(resumed.finished(feed.key()));
         add(reader);
     }
 
@@ -256,7 +256,7 @@ final class ReadingPlaces {
 
     BacklogMerge merge() {
         if (merge == null) {
-            merge = new BacklogMerge(session.context().delivery, session, session::goOn);
+            merge = new BacklogMerge(session.context().delivery, session, session::proceed);
         }
         return merge;
     }
@@ -282,7 +282,7 @@ final class ReadingPlaces {
                     return unwanted || over(reader);
                 });
         if (!readers.isEmpty()) {
-            session.goOn(); // The others may have waited for a closed reader.
+            session.proceed(); // The others may have waited for a closed reader.
         }
     }
 

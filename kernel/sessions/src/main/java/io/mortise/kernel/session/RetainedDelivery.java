@@ -153,7 +153,7 @@ final class RetainedDelivery {
     void confirmed(Wish wish) {
         wish.confirmed = true;
         if (!done()) {
-            session.goOn();
+            session.proceed();
         }
     }
 
@@ -162,7 +162,7 @@ final class RetainedDelivery {
         if (!done()) {
             searches.remove(wish.subscription.filter(), wish);
             items.removeIf(each -> each.wish.equals(wish));
-            session.goOn();
+            session.proceed();
         }
     }
 
@@ -175,7 +175,7 @@ final class RetainedDelivery {
             searches.remove(filter);
             items.removeIf(
                     each -> each.identifier == 0 && each.wish.subscription.filter().equals(filter));
-            session.goOn();
+            session.proceed();
         }
     }
 
@@ -206,7 +206,7 @@ final class RetainedDelivery {
         if (!items.isEmpty()) {
             reserveAhead();
         } else if (!done()) {
-            session.goOn();
+            session.proceed();
         }
         view.clear();
     }
@@ -288,7 +288,7 @@ final class RetainedDelivery {
         Runnable resume =
                 () -> {
                     loading = false;
-                    session.goOn();
+                    session.proceed();
                 };
         if (loaded.isEmpty()) {
             session.context().delivery.later(resume);
@@ -345,7 +345,7 @@ final class RetainedDelivery {
                     refusal -> {
                         item.durable = true;
                         if (refusal == null) {
-                            session.goOn();
+                            session.proceed();
                         } else {
                             session.fail(refusal);
                         }

@@ -309,7 +309,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         }
 
         @Override
-        public boolean fades(RetainedMessage state) {
+        public boolean canExpire(RetainedMessage state) {
             return state.cleared();
         }
 
@@ -319,7 +319,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         }
 
         @Override
-        public boolean whole(ByteBuf event) {
+        public boolean isSnapshot(ByteBuf event) {
             return true;
         }
 

@@ -220,7 +220,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
         }
         ByteBuf in = event.duplicate();
         byte kind = in.readByte();
-        if (whole(event)) {
+        if (isSnapshot(event)) {
             StoredSession whole = decode(key, event);
             members.replaced(key, current, whole);
             return whole;
@@ -350,18 +350,18 @@ final class SessionEvents implements StateCodec<StoredSession> {
     }
 
     @Override
-    public boolean whole(ByteBuf event) {
+    public boolean isSnapshot(ByteBuf event) {
         byte kind = event.getByte(event.readerIndex());
         return kind == STATE || kind == FIXED_WIDTH_STATE;
     }
 
     @Override
     public boolean begins(ByteBuf event) {
-        return event.getByte(event.readerIndex()) == OPENED || whole(event);
+        return event.getByte(event.readerIndex()) == OPENED || isSnapshot(event);
     }
 
     @Override
-    public boolean resting(StoredSession session) {
+    public boolean isIdle(StoredSession session) {
         return session.disconnectedAtMillis != StoredSession.CONNECTED;
     }
 
@@ -370,7 +370,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
      * that gets a leader, or a shared subscription group may look for it.
      */
     @Override
-    public boolean awake(StoredSession session) {
+    public boolean mustStayInMemory(StoredSession session) {
         return session.disconnectedAtMillis == StoredSession.CONNECTED
                 || !session.inbound.isEmpty()
                 || session.unsettled()

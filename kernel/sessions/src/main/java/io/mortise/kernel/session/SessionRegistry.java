@@ -371,7 +371,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
         @Override
         public void granted() {
-            if (log.sleeps()) {
+            if (log.offloadsStates()) {
                 services.scheduler().execute(this::wakeUp);
             } else {
                 request.loop().execute(this::begin);

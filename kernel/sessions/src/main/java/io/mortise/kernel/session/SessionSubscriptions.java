@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.Bound;
+import io.mortise.kernel.delivery.SubscriberFilter;
 import io.mortise.kernel.delivery.ClientSubscriber;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feeds;
@@ -27,7 +27,7 @@ import java.util.Set;
 final class SessionSubscriptions {
     private final ClientSubscriber session;
     private final DeliveryLoop delivery;
-    private final Map<String, Bound> bounds = new HashMap<>();
+    private final Map<String, SubscriberFilter> bounds = new HashMap<>();
 
     /** How many filters begin with each literal level, except for those that begin with $. */
     private final Map<String, Integer> firstLevels = HashMap.newHashMap(1);
@@ -53,7 +53,7 @@ final class SessionSubscriptions {
      * @return true if the subscription is new
      */
     boolean add(Subscription subscription) {
-        Bound old =
+        SubscriberFilter old =
                 bounds.put(subscription.filter().text(), delivery.subscribe(session, subscription));
         noLocals += subscription.noLocal() ? 1 : 0;
         count(subscription.filter(), 1);
@@ -65,14 +65,14 @@ final class SessionSubscriptions {
 
     /** Removes a subscription. Returns true if it existed. */
     boolean remove(AddressFilter filter) {
-        Bound bound = bounds.remove(filter.text());
+        SubscriberFilter bound = bounds.remove(filter.text());
         if (bound != null) {
             release(bound);
         }
         return bound != null;
     }
 
-    private void release(@Nullable Bound bound) {
+    private void release(@Nullable SubscriberFilter bound) {
         if (bound != null) {
             noLocals -= bound.noLocal() ? 1 : 0;
             count(bound.filter(), -1);
@@ -170,6 +170,6 @@ final class SessionSubscriptions {
 
     /** Returns the current subscriptions, in no particular order. */
     List<Subscription> all() {
-        return bounds.values().stream().map(Bound::subscription).filter(Objects::nonNull).toList();
+        return bounds.values().stream().map(SubscriberFilter::subscription).filter(Objects::nonNull).toList();
     }
 }

@@ -91,7 +91,7 @@ final class SharedSubscriptions {
         Member member = member(filter);
         if (member != null) {
             member.open = true;
-            goOn();
+            proceed();
         }
     }
 
@@ -112,7 +112,7 @@ final class SharedSubscriptions {
     }
 
     /** Resumes delivery after a message was acknowledged or the receiver has capacity again. */
-    void goOn() {
+    void proceed() {
         if (refused && session.takes() && !inFlight.full()) {
             refused = false;
             for (Member each : members) {

@@ -5,7 +5,7 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.state.FoldedState;
+import io.mortise.kernel.state.IncrementalState;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.security.Principal;
 
@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * The state of a session that outlives its connection. A session that is not persistent stores only
  * its will, in case the broker crashes. Guarded by its shard's lock.
  */
-final class StoredSession extends FoldedState {
+final class StoredSession extends IncrementalState {
     /** The expiry interval of a session that never expires. */
     static final long NEVER = 0xFFFF_FFFFL;
 

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 
 import org.apache.avro.Schema;
 
@@ -55,16 +55,16 @@ final class AvroDecoder {
         }
         JsonNode value =
                 switch (schema.getType()) {
-                    case NULL -> Json.NODES.nullNode();
-                    case BOOLEAN -> Json.NODES.booleanNode(bytes(1)[0] != 0);
+                    case NULL -> FormatJson.NODES.nullNode();
+                    case BOOLEAN -> FormatJson.NODES.booleanNode(bytes(1)[0] != 0);
                     case INT -> LogicalTypes.fromNumber(schema, small());
                     case LONG -> LogicalTypes.fromNumber(schema, number());
                     case FLOAT -> decimal(need(Float.BYTES).getFloat());
                     case DOUBLE -> decimal(need(Double.BYTES).getDouble());
-                    case STRING -> Json.NODES.textNode(text());
+                    case STRING -> FormatJson.NODES.textNode(text());
                     case BYTES -> binary(schema, bytes(length()));
                     case FIXED -> binary(schema, bytes(schema.getFixedSize()));
-                    case ENUM -> Json.NODES.textNode(pick(schema.getEnumSymbols()));
+                    case ENUM -> FormatJson.NODES.textNode(pick(schema.getEnumSymbols()));
                     case UNION -> read(pick(schema.getTypes()));
                     case RECORD -> record(schema);
                     case ARRAY -> array(schema);
@@ -77,21 +77,21 @@ final class AvroDecoder {
     private static JsonNode binary(Schema schema, byte[] bytes) {
         JsonNode decimal = LogicalTypes.fromBytes(schema, bytes);
         return decimal == null
-                ? Json.NODES.textNode(Base64.getEncoder().encodeToString(bytes))
+                ? FormatJson.NODES.textNode(Base64.getEncoder().encodeToString(bytes))
                 : decimal;
     }
 
     /** JSON has no numbers for what is none: then it is a text. */
     private static JsonNode decimal(float number) {
         return Float.isFinite(number)
-                ? Json.NODES.numberNode(number)
-                : Json.NODES.textNode(Float.toString(number));
+                ? FormatJson.NODES.numberNode(number)
+                : FormatJson.NODES.textNode(Float.toString(number));
     }
 
     private static JsonNode decimal(double number) {
         return Double.isFinite(number)
-                ? Json.NODES.numberNode(number)
-                : Json.NODES.textNode(Double.toString(number));
+                ? FormatJson.NODES.numberNode(number)
+                : FormatJson.NODES.textNode(Double.toString(number));
     }
 
     private <T> T pick(List<T> choices) {
@@ -104,7 +104,7 @@ final class AvroDecoder {
     }
 
     private ObjectNode record(Schema schema) {
-        ObjectNode object = Json.NODES.objectNode();
+        ObjectNode object = FormatJson.NODES.objectNode();
         for (Schema.Field field : schema.getFields()) {
             object.set(field.name(), read(field.schema()));
         }
@@ -112,7 +112,7 @@ final class AvroDecoder {
     }
 
     private ArrayNode array(Schema schema) {
-        ArrayNode array = Json.NODES.arrayNode();
+        ArrayNode array = FormatJson.NODES.arrayNode();
         for (long count = block(); count > 0; count = block()) {
             for (long i = 0; i < count; i++) {
                 array.add(read(schema.getElementType()));
@@ -122,7 +122,7 @@ final class AvroDecoder {
     }
 
     private ObjectNode map(Schema schema) {
-        ObjectNode object = Json.NODES.objectNode();
+        ObjectNode object = FormatJson.NODES.objectNode();
         for (long count = block(); count > 0; count = block()) {
             for (long i = 0; i < count; i++) {
                 object.set(text(), read(schema.getValueType()));

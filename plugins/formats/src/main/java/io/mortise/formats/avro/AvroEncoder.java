@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -142,7 +142,7 @@ final class AvroEncoder {
             } else if (field.hasDefaultValue()) {
                 out.writeBytes(defaults.computeIfAbsent(field, AvroEncoder::defaultOf));
             } else if (field.schema().isNullable()) {
-                write(field.schema(), Json.NODES.nullNode(), name, out);
+                write(field.schema(), FormatJson.NODES.nullNode(), name, out);
             } else {
                 throw new IllegalArgumentException(name + " is missing and has no default");
             }
@@ -214,8 +214,8 @@ final class AvroEncoder {
     }
 
     private static void text(String text, String path, ByteArrayOutputStream out) {
-        if (!Json.isUnicode(text)) {
-            throw unfit(path, Json.NODES.textNode(text), "valid Unicode");
+        if (!FormatJson.isUnicode(text)) {
+            throw unfit(path, FormatJson.NODES.textNode(text), "valid Unicode");
         }
         sized(text.getBytes(UTF_8), out);
     }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.formats.avro;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 import io.mortise.formats.wire.RegistryPrefix;
 import io.mortise.spi.connector.RecordFormat;
 import io.mortise.spi.connector.Setting;
@@ -52,7 +52,7 @@ public final class AvroFormat implements RecordFormat {
             public byte[] toJson(byte[] bytes) {
                 ByteBuffer value = prefix.behind(bytes);
                 try {
-                    return Json.write(new AvroDecoder(value).all(schema));
+                    return FormatJson.write(new AvroDecoder(value).all(schema));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException(
                             "it is not of the Avro schema: " + e.getMessage() + prefix.hint(bytes),
@@ -64,7 +64,7 @@ public final class AvroFormat implements RecordFormat {
             public byte[] fromJson(byte[] json) {
                 var out = new ByteArrayOutputStream();
                 out.writeBytes(prefix.bytes());
-                encoder.write(schema, Json.read(json), "", out);
+                encoder.write(schema, FormatJson.read(json), "", out);
                 return out.toByteArray();
             }
         };

@@ -4,7 +4,7 @@ package io.mortise.formats.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes.Decimal;
@@ -48,19 +48,19 @@ final class LogicalTypes {
         String name = nameOf(schema);
         long perSecond = perSecond(name);
         if (name.equals("date")) {
-            return Json.NODES.textNode(LocalDate.ofEpochDay(number).toString());
+            return FormatJson.NODES.textNode(LocalDate.ofEpochDay(number).toString());
         }
         if (perSecond == 0) {
-            return Json.NODES.numberNode(number);
+            return FormatJson.NODES.numberNode(number);
         }
         long nanos = Math.floorMod(number, perSecond) * (NANOS / perSecond);
         long seconds = Math.floorDiv(number, perSecond);
         if (name.startsWith("time-")) {
-            return Json.NODES.textNode(
+            return FormatJson.NODES.textNode(
                     LocalTime.ofSecondOfDay(seconds).plusNanos(nanos).toString());
         }
         Instant instant = Instant.ofEpochSecond(seconds, nanos);
-        return Json.NODES.textNode(
+        return FormatJson.NODES.textNode(
                 name.startsWith("local-")
                         ? LocalDateTime.ofInstant(instant, ZoneOffset.UTC).toString()
                         : instant.toString());
@@ -115,7 +115,7 @@ final class LogicalTypes {
             if (bytes.length == 0) {
                 throw new IllegalArgumentException("a decimal has no bytes");
             }
-            return Json.NODES.numberNode(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
+            return FormatJson.NODES.numberNode(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
         }
         return null;
     }
@@ -127,7 +127,7 @@ final class LogicalTypes {
         }
         BigDecimal number;
         try {
-            number = Json.decimal(value);
+            number = FormatJson.decimal(value);
         } catch (NumberFormatException e) {
             throw AvroEncoder.unfit(path, value, "a number");
         }

@@ -10,7 +10,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 
 import java.math.BigInteger;
 import java.util.Base64;
@@ -29,7 +29,7 @@ final class MessageReader {
         if (known != null) {
             return known;
         }
-        ObjectNode object = Json.NODES.objectNode();
+        ObjectNode object = FormatJson.NODES.objectNode();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (!field.hasPresence() || message.hasField(field)) {
                 object.set(field.getName(), field(field, message.getField(field)));
@@ -40,7 +40,7 @@ final class MessageReader {
 
     static JsonNode field(FieldDescriptor field, Object value) {
         if (field.isMapField()) {
-            ObjectNode map = Json.NODES.objectNode();
+            ObjectNode map = FormatJson.NODES.objectNode();
             FieldDescriptor of = field.getMessageType().findFieldByNumber(2);
             for (Object entry : (List<?>) value) {
                 Message pair = (Message) entry;
@@ -50,7 +50,7 @@ final class MessageReader {
             return map;
         }
         if (field.isRepeated()) {
-            ArrayNode array = Json.NODES.arrayNode();
+            ArrayNode array = FormatJson.NODES.arrayNode();
             ((List<?>) value).forEach(each -> array.add(one(field, each)));
             return array;
         }
@@ -59,29 +59,29 @@ final class MessageReader {
 
     static JsonNode one(FieldDescriptor field, Object value) {
         return switch (field.getType()) {
-            case UINT32, FIXED32 -> Json.NODES.numberNode(Integer.toUnsignedLong((Integer) value));
+            case UINT32, FIXED32 -> FormatJson.NODES.numberNode(Integer.toUnsignedLong((Integer) value));
             case UINT64, FIXED64 ->
-                    Json.NODES.numberNode(new BigInteger(Long.toUnsignedString((Long) value)));
+                    FormatJson.NODES.numberNode(new BigInteger(Long.toUnsignedString((Long) value)));
             default -> byClass(value);
         };
     }
 
     private static JsonNode byClass(Object value) {
         return switch (value) {
-            case Integer number -> Json.NODES.numberNode(number);
-            case Long number -> Json.NODES.numberNode(number);
-            case Boolean flag -> Json.NODES.booleanNode(flag);
-            case String text -> Json.NODES.textNode(text);
+            case Integer number -> FormatJson.NODES.numberNode(number);
+            case Long number -> FormatJson.NODES.numberNode(number);
+            case Boolean flag -> FormatJson.NODES.booleanNode(flag);
+            case String text -> FormatJson.NODES.textNode(text);
             case EnumValueDescriptor symbol -> // a later one has no name here
                     symbol.getIndex() < 0
-                            ? Json.NODES.numberNode(symbol.getNumber())
-                            : Json.NODES.textNode(symbol.getName());
+                            ? FormatJson.NODES.numberNode(symbol.getNumber())
+                            : FormatJson.NODES.textNode(symbol.getName());
             case ByteString bytes ->
-                    Json.NODES.textNode(Base64.getEncoder().encodeToString(bytes.toByteArray()));
+                    FormatJson.NODES.textNode(Base64.getEncoder().encodeToString(bytes.toByteArray()));
             case Message message -> read(message);
-            case Float number when Float.isFinite(number) -> Json.NODES.numberNode(number);
-            case Double number when Double.isFinite(number) -> Json.NODES.numberNode(number);
-            default -> Json.NODES.textNode(value.toString()); // NaN and Infinity
+            case Float number when Float.isFinite(number) -> FormatJson.NODES.numberNode(number);
+            case Double number when Double.isFinite(number) -> FormatJson.NODES.numberNode(number);
+            default -> FormatJson.NODES.textNode(value.toString()); // NaN and Infinity
         };
     }
 

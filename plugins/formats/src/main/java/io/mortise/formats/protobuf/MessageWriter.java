@@ -11,7 +11,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +135,7 @@ final class MessageWriter {
                 if (!json.isTextual()) {
                     throw unfit(path, json, "a text");
                 }
-                if (!Json.isUnicode(json.textValue())) {
+                if (!FormatJson.isUnicode(json.textValue())) {
                     throw unfit(path, json, "valid Unicode");
                 }
                 yield json.textValue();
@@ -149,7 +149,7 @@ final class MessageWriter {
     private static BigInteger whole(JsonNode json, String path, int bits, boolean signed) {
         try {
             if (json.isNumber() || json.isTextual()) {
-                BigInteger number = Json.decimal(json).toBigIntegerExact();
+                BigInteger number = FormatJson.decimal(json).toBigIntegerExact();
                 if (signed
                         ? number.bitLength() < bits
                         : number.signum() >= 0 && number.bitLength() <= bits) {
@@ -176,7 +176,7 @@ final class MessageWriter {
     private static void exact(
             JsonNode json, boolean finite, String written, String path, String type) {
         if (finite
-                ? new BigDecimal(written).compareTo(Json.decimal(json)) != 0
+                ? new BigDecimal(written).compareTo(FormatJson.decimal(json)) != 0
                 : !written.equals(json.textValue())) {
             throw unfit(path, json, "a number that a " + type + " can hold");
         }

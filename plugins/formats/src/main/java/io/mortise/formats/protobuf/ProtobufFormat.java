@@ -10,7 +10,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 import io.mortise.formats.wire.RegistryPrefix;
 import io.mortise.spi.connector.RecordFormat;
 import io.mortise.spi.connector.Setting;
@@ -72,7 +72,7 @@ public final class ProtobufFormat implements RecordFormat {
                     if (!ignoresUnknown) {
                         MessageReader.requireKnownFields(parsed);
                     }
-                    return Json.write(MessageReader.read(parsed));
+                    return FormatJson.write(MessageReader.read(parsed));
                 } catch (InvalidProtocolBufferException e) {
                     throw new IllegalArgumentException(
                             "it is no "
@@ -91,7 +91,7 @@ public final class ProtobufFormat implements RecordFormat {
                 if (prefix.expected()) {
                     out.writeBytes(MessageIndexes.of(type));
                 }
-                out.writeBytes(MessageWriter.write(type, Json.read(json), "").toByteArray());
+                out.writeBytes(MessageWriter.write(type, FormatJson.read(json), "").toByteArray());
                 return out.toByteArray();
             }
         };

@@ -8,7 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +49,7 @@ final class WellKnownTypes {
         if (name.equals("Timestamp")) {
             long seconds = (Long) message.getField(field(type, 1));
             try {
-                return Json.NODES.textNode(
+                return FormatJson.NODES.textNode(
                         Instant.ofEpochSecond(seconds, (Integer) message.getField(field(type, 2)))
                                 .toString());
             } catch (DateTimeException e) {
@@ -68,7 +68,7 @@ final class WellKnownTypes {
                         yield MessageReader.one(kind, message.getField(kind));
                     }
                 }
-                yield Json.NODES.nullNode();
+                yield FormatJson.NODES.nullNode();
             }
             default -> null;
         };

@@ -10,7 +10,7 @@ import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 
-import io.mortise.formats.wire.Json;
+import io.mortise.formats.wire.FormatJson;
 import io.mortise.formats.wire.RegistryPrefix;
 import io.mortise.spi.connector.RecordFormat;
 import io.mortise.spi.connector.Setting;
@@ -79,7 +79,7 @@ public final class JsonSchemaFormat implements RecordFormat {
                     SchemaRegistry.withDefaultDialect(
                                     SpecificationVersion.DRAFT_2020_12,
                                     it -> it.schemaLoader(loader -> loader.block(iri -> true)))
-                            .getSchema(Json.read(text.getBytes(UTF_8)));
+                            .getSchema(FormatJson.read(text.getBytes(UTF_8)));
             parsed.initializeValidators();
             return parsed;
         } catch (SchemaException | IllegalArgumentException e) {
@@ -88,7 +88,7 @@ public final class JsonSchemaFormat implements RecordFormat {
     }
 
     private static void check(Schema schema, byte[] json) {
-        var faults = schema.validate(Json.read(json));
+        var faults = schema.validate(FormatJson.read(json));
         if (!faults.isEmpty()) {
             throw new IllegalArgumentException(
                     "the schema does not allow it: "

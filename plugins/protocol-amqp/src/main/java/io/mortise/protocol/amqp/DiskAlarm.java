@@ -49,7 +49,7 @@ final class DiskAlarm implements AutoCloseable {
         this.broker = broker;
         this.limitBytes = limitBytes;
         this.listener = listener;
-        this.looking = limitBytes == 0 ? () -> {} : scheduler.repeat(this::look, PERIOD_NANOS);
+        this.looking = limitBytes == 0 ? () -> {} : scheduler.repeat(this::check, PERIOD_NANOS);
     }
 
     /** Returns the text of the broker's alarm, or null if there is room. Any thread. */
@@ -62,7 +62,7 @@ final class DiskAlarm implements AutoCloseable {
                 : null;
     }
 
-    private void look() {
+    private void check() {
         if (periodsLeft > 0) {
             periodsLeft--;
             return;

@@ -108,7 +108,7 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
 
     @Override
     public Map<String, String> namesOf(Topic topic) {
-        String name = services.names().spelled(topic.name());
+        String name = services.names().rocketMqName(topic.name());
         return name == null ? Map.of() : Map.of("topic", name);
     }
 

@@ -61,7 +61,7 @@ class SegmentNamesTest {
     }
 
     /** Has all that runs aside run, and the first commit files end and be released. */
-    private void goOn(StorageEngine engine) throws IOException {
+    private void continueAppending(StorageEngine engine) throws IOException {
         harness.scheduler().advanceNanos(IDLE_NANOS);
         files.faults((operation, path) -> {});
         var other = new LogId(TenantId.DEFAULT, new TopicId(new UUID(1, 2)), 2, 0);
@@ -92,7 +92,7 @@ class SegmentNamesTest {
         engine.force();
         failForcesOfNames();
         assertThatThrownBy(() -> log.truncate(6)).hasMessage("injected");
-        goOn(engine);
+        continueAppending(engine);
         harness.crash();
         LogStorage again = open(harness.open());
         assertThat(again.endOffset()).isBetween(6L, 7L);
@@ -113,7 +113,7 @@ class SegmentNamesTest {
         assertThat(files.list("extents")).hasSize(2);
         failForcesOfNames();
         assertThatThrownBy(() -> log.truncate(4)).hasMessage("injected");
-        goOn(engine);
+        continueAppending(engine);
         harness.crash();
         LogStorage again = open(harness.open());
         assertThat(again.endOffset()).isEqualTo(4);
@@ -130,7 +130,7 @@ class SegmentNamesTest {
         failForcesOfNames();
         List<ByteBuffer> none = List.of();
         assertThatThrownBy(() -> log.replace(0, 1, none)).hasMessage("injected");
-        goOn(engine);
+        continueAppending(engine);
         harness.crash();
         LogStorage again = open(harness.open());
         assertThat(again.endOffset()).isEqualTo(6);

@@ -5,7 +5,7 @@ package io.mortise.kernel.connector.convert;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import io.mortise.kernel.connector.transform.Json;
+import io.mortise.kernel.connector.transform.ExactJson;
 import io.mortise.spi.connector.RecordFormat;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
@@ -37,12 +37,12 @@ final class BytesFormat implements RecordFormat, RecordFormat.Converter {
 
     @Override
     public byte[] toJson(byte[] bytes) {
-        return Json.write(new TextNode(Base64.getEncoder().encodeToString(bytes)));
+        return ExactJson.write(new TextNode(Base64.getEncoder().encodeToString(bytes)));
     }
 
     @Override
     public byte[] fromJson(byte[] json) {
-        JsonNode node = Json.read(json);
+        JsonNode node = ExactJson.read(json);
         if (!node.isTextual()) {
             throw new IllegalArgumentException("the data is not a base64 JSON string");
         }

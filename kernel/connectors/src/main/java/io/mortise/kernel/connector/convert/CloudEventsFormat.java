@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import io.mortise.kernel.connector.transform.Json;
+import io.mortise.kernel.connector.transform.ExactJson;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.record.Header;
@@ -67,7 +67,7 @@ final class CloudEventsFormat implements ContentFormat {
                 if (bytes == null) {
                     return json;
                 }
-                ObjectNode event = asEvent(Json.read(bytes), settings, random);
+                ObjectNode event = asEvent(ExactJson.read(bytes), settings, random);
                 return binary ? inHeaders(event, json.headers()) : whole(event, json.headers());
             }
         };
@@ -95,7 +95,7 @@ final class CloudEventsFormat implements ContentFormat {
                 throw new IllegalArgumentException(
                         "a batch of events cannot be converted to a single record");
             }
-            return new Content(Json.write(checked(Json.read(bytes))), headers);
+            return new Content(ExactJson.write(checked(ExactJson.read(bytes))), headers);
         }
         ObjectNode event = JsonNodeFactory.instance.objectNode();
         List<Header> others = new ArrayList<>();
@@ -114,7 +114,7 @@ final class CloudEventsFormat implements ContentFormat {
         if (bytes != null) {
             addData(event, contentType, bytes);
         }
-        return new Content(Json.write(checked(event)), others);
+        return new Content(ExactJson.write(checked(event)), others);
     }
 
     private static boolean isJson(@Nullable String contentType) {
@@ -127,7 +127,7 @@ final class CloudEventsFormat implements ContentFormat {
 
     private static void addData(ObjectNode event, @Nullable String contentType, byte[] bytes) {
         if (isJson(contentType)) {
-            event.set(DATA, Json.read(bytes));
+            event.set(DATA, ExactJson.read(bytes));
         } else if (contentType != null && contentType.startsWith("text/")) {
             event.put(DATA, new String(bytes, UTF_8));
         } else {
@@ -164,7 +164,7 @@ final class CloudEventsFormat implements ContentFormat {
     }
 
     private static Content whole(ObjectNode event, List<Header> headers) {
-        return new Content(Json.write(event), typed(headers, STRUCTURED + "; charset=UTF-8"));
+        return new Content(ExactJson.write(event), typed(headers, STRUCTURED + "; charset=UTF-8"));
     }
 
     private static List<Header> typed(List<Header> headers, String contentType) {
@@ -196,6 +196,6 @@ final class CloudEventsFormat implements ContentFormat {
         }
         return data.isTextual() && !isJson(contentType)
                 ? data.textValue().getBytes(UTF_8)
-                : Json.write(data);
+                : ExactJson.write(data);
     }
 }

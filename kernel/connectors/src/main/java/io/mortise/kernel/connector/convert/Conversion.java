@@ -49,7 +49,7 @@ public final class Conversion {
             } catch (RuntimeException unfit) {
                 Stage stage =
                         name.startsWith(KEY_FORMAT) ? Stage.KEY_CONVERTER : Stage.VALUE_CONVERTER;
-                throw new UnfitRecordException(stage, name, unfit);
+                throw new RecordConversionException(stage, name, unfit);
             }
         }
     }
@@ -202,7 +202,7 @@ public final class Conversion {
         try {
             return transforms.apply(record);
         } catch (RuntimeException unfit) {
-            throw new UnfitRecordException(Stage.TRANSFORMATION, "transforms", unfit);
+            throw new RecordConversionException(Stage.TRANSFORMATION, "transforms", unfit);
         }
     }
 }

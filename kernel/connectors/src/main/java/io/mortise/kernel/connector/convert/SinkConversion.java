@@ -59,7 +59,7 @@ public final class SinkConversion {
                     converted.add(made);
                     originals.put(made, record);
                 }
-            } catch (UnfitRecordException e) {
+            } catch (RecordConversionException e) {
                 var rejected = new RejectedRecord(record, String.valueOf(e.getMessage()));
                 if (!tolerant) {
                     stopped = rejected;
@@ -123,7 +123,7 @@ public final class SinkConversion {
         try {
             SinkRecord converted = conversion.isNone() ? record : conversion.toSink(record);
             return converted == null ? null : task.rowKey(converted);
-        } catch (UnfitRecordException e) {
+        } catch (RecordConversionException e) {
             return null;
         }
     }

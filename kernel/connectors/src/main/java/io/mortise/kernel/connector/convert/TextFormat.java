@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
-import io.mortise.kernel.connector.transform.Json;
+import io.mortise.kernel.connector.transform.ExactJson;
 import io.mortise.spi.connector.RecordFormat;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
@@ -41,7 +41,7 @@ final class TextFormat implements RecordFormat, RecordFormat.Converter {
     @Override
     public byte[] toJson(byte[] bytes) {
         try {
-            return Json.write(
+            return ExactJson.write(
                     new TextNode(UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString()));
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException("the data is not valid UTF-8", e);
@@ -51,7 +51,7 @@ final class TextFormat implements RecordFormat, RecordFormat.Converter {
     /** Writes a JSON string without its quotes. Other JSON values are written unchanged. */
     @Override
     public byte[] fromJson(byte[] json) {
-        JsonNode node = Json.read(json);
+        JsonNode node = ExactJson.read(json);
         return node.isTextual() ? node.textValue().getBytes(UTF_8) : json;
     }
 }

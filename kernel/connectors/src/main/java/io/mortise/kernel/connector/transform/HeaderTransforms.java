@@ -51,7 +51,7 @@ final class HeaderTransforms {
                     (field, header) -> {
                         JsonNode value = object.get(field);
                         if (value != null) {
-                            record.headers().add(new Header(header, Json.writeOrText(value)));
+                            record.headers().add(new Header(header, ExactJson.writeOrText(value)));
                         }
                         if (moves) {
                             object.remove(field);
@@ -78,7 +78,7 @@ final class HeaderTransforms {
             for (Header header : record.headers()) {
                 String field = pairs.get(header.name());
                 if (field != null) {
-                    object.set(field, Json.readOrText(header.value())); // The last header wins.
+                    object.set(field, ExactJson.readOrText(header.value())); // The last header wins.
                 }
             }
             if (moves) {

@@ -88,7 +88,7 @@ public final class MqttFields implements Transform {
                 }
             }
         }
-        return new Header(HEADER, Json.write(message));
+        return new Header(HEADER, ExactJson.write(message));
     }
 
     private static Source source(String name) {
@@ -168,7 +168,7 @@ public final class MqttFields implements Transform {
                 record.headers().stream()
                         .filter(it -> it.name().equals(HEADER))
                         .findFirst()
-                        .map(it -> Json.read(it.value()))
+                        .map(it -> ExactJson.read(it.value()))
                         .orElseGet(NODES::objectNode);
         fields.forEach(
                 (field, source) -> {

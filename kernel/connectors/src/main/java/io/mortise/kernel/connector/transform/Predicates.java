@@ -22,11 +22,11 @@ final class Predicates {
 
     private Predicates() {}
 
-    static Map<String, Described<Predicate<TransformedRecord>>> types() {
-        Map<String, Described<Predicate<TransformedRecord>>> types = new LinkedHashMap<>();
+    static Map<String, TransformType<Predicate<TransformedRecord>>> types() {
+        Map<String, TransformType<Predicate<TransformedRecord>>> types = new LinkedHashMap<>();
         types.put(
                 "TopicNameMatches",
-                new Described<>(
+                new TransformType<>(
                         false,
                         List.of(Setting.text("pattern", "for the whole name").need()),
                         (side, settings) -> {
@@ -35,7 +35,7 @@ final class Predicates {
                         }));
         types.put(
                 "HasHeaderKey",
-                new Described<>(
+                new TransformType<>(
                         false,
                         List.of(Setting.text("name", "of the header").need()),
                         (side, settings) -> {
@@ -46,11 +46,11 @@ final class Predicates {
                         }));
         types.put(
                 "RecordIsTombstone",
-                new Described<>(
+                new TransformType<>(
                         false, List.of(), (side, settings) -> TransformedRecord::isTombstone));
         types.put(
                 "FieldMatches",
-                new Described<>(
+                new TransformType<>(
                         false,
                         List.of(FIELD, Setting.text("pattern", "for the whole text of it").need()),
                         (side, settings) -> fieldMatches(settings)));

@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** The available transforms, under the names that Apache Kafka Connect uses. */
 final class TransformTypes {
-    static final Map<String, Described<Transform>> ALL = new LinkedHashMap<>();
+    static final Map<String, TransformType<Transform>> ALL = new LinkedHashMap<>();
 
     private static final Setting OPERATION =
             Setting.text("operation", "whether the original stays").oneOf("copy", "move").need();
@@ -123,14 +123,14 @@ final class TransformTypes {
     private TransformTypes() {}
 
     private static void sided(
-            String name, Described.Making<Transform> making, Setting... settings) {
-        ALL.put(name, new Described<>(true, List.of(settings), making));
+            String name, TransformType.Making<Transform> making, Setting... settings) {
+        ALL.put(name, new TransformType<>(true, List.of(settings), making));
     }
 
     private static void plain(
             String name, Function<Settings, Transform> making, Setting... settings) {
         ALL.put(
                 name,
-                new Described<>(false, List.of(settings), (side, given) -> making.apply(given)));
+                new TransformType<>(false, List.of(settings), (side, given) -> making.apply(given)));
     }
 }

@@ -139,7 +139,7 @@ public final class TransformedRecord {
         @Nullable JsonNode node() {
             if (!read) {
                 if (bytes != null) {
-                    node = maybeText ? Json.readOrText(bytes) : Json.read(bytes);
+                    node = maybeText ? ExactJson.readOrText(bytes) : ExactJson.read(bytes);
                 }
                 read = true;
             }
@@ -160,7 +160,7 @@ public final class TransformedRecord {
             if (written == null) {
                 return null;
             }
-            return maybeText ? Json.writeOrText(written) : Json.write(written);
+            return maybeText ? ExactJson.writeOrText(written) : ExactJson.write(written);
         }
     }
 }

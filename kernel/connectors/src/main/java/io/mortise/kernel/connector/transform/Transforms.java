@@ -147,13 +147,13 @@ public final class Transforms {
             faults.add(new SettingFault(prefix + setting, message));
         }
 
-        <T> @Nullable T make(Map<String, Described<T>> types, List<Setting> ofAll) {
+        <T> @Nullable T make(Map<String, TransformType<T>> types, List<Setting> ofAll) {
             String[] named = given.getOrDefault("type", "").strip().split("\\$", 2);
             type = named[0];
             for (String each : PACKAGES) {
                 type = type.startsWith(each) ? type.substring(each.length()) : type;
             }
-            Described<T> found = types.get(type);
+            TransformType<T> found = types.get(type);
             Side side = named.length == 1 || named[1].equals("Value") ? Side.VALUE : Side.KEY;
             if (found == null || named.length > 1 && !fits(found, named[1])) {
                 fault(
@@ -180,11 +180,11 @@ public final class Transforms {
             }
         }
 
-        private static boolean fits(Described<?> type, String side) {
+        private static boolean fits(TransformType<?> type, String side) {
             return type.sided() && (side.equals("Key") || side.equals("Value"));
         }
 
-        private static <T> String list(Map<String, Described<T>> types) {
+        private static <T> String list(Map<String, TransformType<T>> types) {
             Map<String, String> names = new LinkedHashMap<>();
             types.forEach((name, it) -> names.put(name, it.sided() ? name + "[$Key]" : name));
             return String.join(", ", names.values());

@@ -208,7 +208,7 @@ class KafkaTransformsTest {
                         case "Time" -> Time.fromLogical(Time.SCHEMA, date);
                         default -> Timestamp.fromLogical(Timestamp.SCHEMA, date);
                     };
-            return Json.read(Long.toString(number).getBytes(UTF_8));
+            return ExactJson.read(Long.toString(number).getBytes(UTF_8));
         }
         if (value instanceof Map<?, ?> map) {
             var plain = new HashMap<Object, Object>(map);
@@ -217,13 +217,13 @@ class KafkaTransformsTest {
                             each instanceof java.util.Date
                                     ? json(each, settings).longValue()
                                     : each);
-            return Json.read(converter.fromConnectData("", null, plain));
+            return ExactJson.read(converter.fromConnectData("", null, plain));
         }
-        return Json.read(converter.fromConnectData("", null, value));
+        return ExactJson.read(converter.fromConnectData("", null, value));
     }
 
     private static String text(byte @Nullable [] bytes) {
-        return bytes == null ? "" : sorted(Json.readOrText(bytes));
+        return bytes == null ? "" : sorted(ExactJson.readOrText(bytes));
     }
 
     /** The same text for the same content: fields in order, numbers by value. */

@@ -142,7 +142,7 @@ public final class LineValues {
             }
             default -> {
                 byte[] value = line.getBytes(UTF_8);
-                Json.read(value); // nothing else is to come into a topic
+                FileJson.read(value); // nothing else is to come into a topic
                 yield value;
             }
         };
@@ -159,7 +159,7 @@ public final class LineValues {
                                     columns.size(),
                                     tooLong ? TITLE_HINT : "csv.allow.short.rows accepts it"));
         }
-        ObjectNode row = Json.NODES.objectNode();
+        ObjectNode row = FileJson.NODES.objectNode();
         for (int i = 0; i < fields.size(); i++) {
             String name = header ? columns.get(i) : "column" + (i + 1);
             // Data frames are exported with an unnamed first column.

@@ -59,7 +59,7 @@ public final class LineWriter {
         if (format.equals("text")) {
             return text(value);
         }
-        JsonNode json = value == null ? Json.NODES.nullNode() : Json.readVerbatim(value);
+        JsonNode json = value == null ? FileJson.NODES.nullNode() : FileJson.readVerbatim(value);
         String line = format.equals("csv") ? row(json) : json.toString();
         if (hasSurrogate(line) && !UTF_8.newEncoder().canEncode(line)) {
             throw new IllegalArgumentException(

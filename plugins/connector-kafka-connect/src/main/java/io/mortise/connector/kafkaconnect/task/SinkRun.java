@@ -46,7 +46,7 @@ final class SinkRun {
     private final SinkTask task;
     private final Collection<TopicPartition> assigned;
     private final SinkSurroundings surroundings;
-    private final UnfitRecords unfit = new UnfitRecords();
+    private final ErrantRecords unfit = new ErrantRecords();
     private final boolean tolerant;
     private final long commitNanos;
 

@@ -25,13 +25,13 @@ final class Elections implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Topic topic;
-    private final Elected coordinator;
+    private final LeadershipListener coordinator;
     private final Scheduler scheduler;
     private final int[] epochs;
     private final @Nullable Watch[] watches;
     private boolean closed;
 
-    Elections(Topic topic, Elected coordinator, Scheduler scheduler) {
+    Elections(Topic topic, LeadershipListener coordinator, Scheduler scheduler) {
         this.topic = topic;
         this.coordinator = coordinator;
         this.scheduler = scheduler;

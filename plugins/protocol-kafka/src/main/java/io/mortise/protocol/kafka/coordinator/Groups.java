@@ -67,7 +67,7 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe; futures complete on the coordinator's threads. Errors are reported as Kafka error
  * codes in the responses.
  */
-public final class Groups implements Elected, AutoCloseable {
+public final class Groups implements LeadershipListener, AutoCloseable {
     /** The maximum number of members in a group. Kafka has no limit by default. */
     private static final int MAX_MEMBERS = 10_000;
 
@@ -124,7 +124,7 @@ public final class Groups implements Elected, AutoCloseable {
                         .withAuthorizerPlugin(
                                 Optional.of(
                                         Plugin.wrapInstance(
-                                                new TopicRights(), metrics, "authorizer")))
+                                                new TopicDescribeAuthorizer(), metrics, "authorizer")))
                         .withPartitionMetadataClient(shareState)
                         .build();
         admission = new GroupAdmission(service, memory);

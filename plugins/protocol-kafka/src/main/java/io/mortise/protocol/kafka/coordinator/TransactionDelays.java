@@ -140,7 +140,7 @@ public final class TransactionDelays {
         }
         return all(noted.stream())
                 .thenCompose(_ -> schedules(writer, noted))
-                .thenCompose(found -> all(found.stream().map(it -> carryOut(it, commits(end, it)))))
+                .thenCompose(found -> all(found.stream().map(it -> releaseOrCancel(it, commits(end, it)))))
                 .thenRun(() -> forget(writer, noted));
     }
 
@@ -191,7 +191,7 @@ public final class TransactionDelays {
      * Releases or cancels the records. The schedule is deleted last, so an interrupted attempt can
      * be repeated.
      */
-    private CompletableFuture<?> carryOut(DelaySchedule schedule, boolean commit) {
+    private CompletableFuture<?> releaseOrCancel(DelaySchedule schedule, boolean commit) {
         return all(IntStream.range(0, schedule.dueMillis().size())
                         .mapToObj(
                                 it ->

@@ -18,15 +18,15 @@ final class TransactionMetrics {
      *
      * @param oldestMillis age of the oldest unfinished transaction; 0 if there is none
      */
-    record Census(int ids, int unfinished, long oldestMillis) {
-        static final Census NOTHING = new Census(0, 0, 0);
+    record Statistics(int ids, int unfinished, long oldestMillis) {
+        static final Statistics NOTHING = new Statistics(0, 0, 0);
     }
 
     final Metrics.Counter committed;
     final Metrics.Counter aborted;
     final Metrics.Counter timedOut;
 
-    TransactionMetrics(Metrics metrics, Supplier<Stream<Census>> census) {
+    TransactionMetrics(Metrics metrics, Supplier<Stream<Statistics>> census) {
         committed = metrics.counter(ENDED, ENDED_HELP, "outcome", "committed");
         aborted = metrics.counter(ENDED, ENDED_HELP, "outcome", "aborted");
         timedOut =
@@ -36,14 +36,14 @@ final class TransactionMetrics {
         metrics.gauge(
                 "mortise_kafka_transactional_ids",
                 "Transactional ids that are remembered",
-                () -> census.get().mapToInt(Census::ids).sum());
+                () -> census.get().mapToInt(Statistics::ids).sum());
         metrics.gauge(
                 "mortise_kafka_open_transactions",
                 "Transactions that are not complete",
-                () -> census.get().mapToInt(Census::unfinished).sum());
+                () -> census.get().mapToInt(Statistics::unfinished).sum());
         metrics.gauge(
                 "mortise_kafka_oldest_transaction_seconds",
                 "Age of the oldest transaction that is not complete",
-                () -> census.get().mapToLong(Census::oldestMillis).max().orElse(0) / 1000.0);
+                () -> census.get().mapToLong(Statistics::oldestMillis).max().orElse(0) / 1000.0);
     }
 }

@@ -85,7 +85,7 @@ final class TransactionRules {
                     ? WITHOUT_IDS
                     : nextEpoch(unused(id), NO_EPOCH, timeoutMillis);
         }
-        if (asker.id() != NO_ID && !mayGoOn(state, asker)) {
+        if (asker.id() != NO_ID && !hasValidEpoch(state, asker)) {
             return FENCED;
         }
         if (unfinished(state)) {
@@ -110,7 +110,7 @@ final class TransactionRules {
      * Returns true if the producer has the current epoch, or has the previous one and the current
      * one is unused (KIP-360).
      */
-    private static boolean mayGoOn(TxnTransitMetadata state, TransactionalProducer asker) {
+    private static boolean hasValidEpoch(TxnTransitMetadata state, TransactionalProducer asker) {
         boolean last = asker.epoch() == state.lastProducerEpoch() && !ongoing(state);
         return asker.id() == state.producerId()
                 ? asker.epoch() == state.producerEpoch() || last

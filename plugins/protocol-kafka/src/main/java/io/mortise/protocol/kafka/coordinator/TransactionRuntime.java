@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  * sequentially on the coordinator thread, and complete there when everything they read or wrote is
  * durable. Thread-safe.
  */
-final class TransactionRuntime implements Elected, AutoCloseable {
+final class TransactionRuntime implements LeadershipListener, AutoCloseable {
     /** The epoch of a partition that this node does not lead. */
     static final int NOT_LEADING = -1;
 

@@ -3,7 +3,7 @@
 
 package io.mortise.protocol.kafka.coordinator;
 
-import io.mortise.protocol.kafka.coordinator.TransactionMetrics.Census;
+import io.mortise.protocol.kafka.coordinator.TransactionMetrics.Statistics;
 import io.mortise.spi.runtime.Clock;
 
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -42,7 +42,7 @@ final class TransactionSweep implements Runnable {
     private final TransactionMetrics metrics;
     private final Clock clock;
     private final long expirationMillis;
-    private final AtomicReferenceArray<Census> census;
+    private final AtomicReferenceArray<Statistics> census;
     private long lastExpiryMillis;
 
     TransactionSweep(
@@ -62,7 +62,7 @@ final class TransactionSweep implements Runnable {
     }
 
     /** Returns the statistics of each partition from the last run. Thread-safe. */
-    Stream<Census> census() {
+    Stream<Statistics> census() {
         return IntStream.range(0, census.length()).mapToObj(census::get).filter(Objects::nonNull);
     }
 
@@ -80,12 +80,12 @@ final class TransactionSweep implements Runnable {
             int partition = i;
             var _ =
                     runtime.write(partition, shard -> sweep(shard, now, expire))
-                            .exceptionally(_ -> Census.NOTHING) // loading, or not the leader
+                            .exceptionally(_ -> Statistics.NOTHING) // loading, or not the leader
                             .thenAccept(found -> census.set(partition, found));
         }
     }
 
-    private CoordinatorResult<Census, CoordinatorRecord> sweep(
+    private CoordinatorResult<Statistics, CoordinatorRecord> sweep(
             TransactionShard shard, long now, boolean expire) {
         List<CoordinatorRecord> records = new ArrayList<>();
         long oldestMillis = 0;
@@ -116,7 +116,7 @@ final class TransactionSweep implements Runnable {
                                 }
                             });
         }
-        var found = new Census(shard.states().size(), shard.unfinished().size(), oldestMillis);
+        var found = new Statistics(shard.states().size(), shard.unfinished().size(), oldestMillis);
         return new CoordinatorResult<>(records, found, null, true, false); // not atomic
     }
 }

@@ -51,7 +51,7 @@ public final class Transactions implements AutoCloseable {
      * The maximum time that a request waits for markers, producer ids or a partition that is
      * loading.
      */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -116,7 +116,7 @@ public final class Transactions implements AutoCloseable {
         elections.check();
     }
 
-    private final class Leadership implements Elected {
+    private final class Leadership implements LeadershipListener {
         @Override
         public void onElection(int partition, int leaderEpoch) {
             runtime.onElection(partition, leaderEpoch);
@@ -255,7 +255,7 @@ public final class Transactions implements AutoCloseable {
 
     private CompletableFuture<Outcome> decide(
             String id, Function<@Nullable TxnTransitMetadata, Decision> rule) {
-        var question = new Question(id, rule);
+        var question = new RetryingOperation(id, rule);
         question.run();
         return question.answer;
     }
@@ -264,16 +264,16 @@ public final class Transactions implements AutoCloseable {
      * Applies a rule to the state of a transactional id, retrying until a deadline while the
      * outcome is a temporary error.
      */
-    private final class Question implements Runnable {
+    private final class RetryingOperation implements Runnable {
         private final CompletableFuture<Outcome> answer = new CompletableFuture<>();
-        private final long deadlineNanos = clock.nanoTime() + PATIENCE_NANOS;
+        private final long deadlineNanos = clock.nanoTime() + MAX_WAIT_NANOS;
         private final String id;
         private final Function<@Nullable TxnTransitMetadata, Decision> rule;
 
         /** The transaction completion that the last attempt must wait for, or null. */
         private volatile @Nullable CompletableFuture<Void> ending;
 
-        Question(String id, Function<@Nullable TxnTransitMetadata, Decision> rule) {
+        RetryingOperation(String id, Function<@Nullable TxnTransitMetadata, Decision> rule) {
             this.id = id;
             this.rule = rule;
         }
@@ -401,7 +401,7 @@ public final class Transactions implements AutoCloseable {
                 .thenComposeAsync(
                         states ->
                                 CompletableFuture.allOf(
-                                        mend(TransactionRecovery.compare(states, all)),
+                                        repair(TransactionRecovery.compare(states, all)),
                                         delays.keepOnly(tenant, states.values())),
                         scheduler::execute);
     }
@@ -417,8 +417,8 @@ public final class Transactions implements AutoCloseable {
                         paused);
     }
 
-    private CompletableFuture<Void> mend(TransactionRecovery.Findings findings) {
-        long deadline = clock.nanoTime() + 6 * PATIENCE_NANOS;
+    private CompletableFuture<Void> repair(TransactionRecovery.Findings findings) {
+        long deadline = clock.nanoTime() + 6 * MAX_WAIT_NANOS;
         BooleanSupplier wanted = () -> !closed && clock.nanoTime() - deadline < 0;
         return CompletableFuture.allOf(
                         findings.aborts().stream()
@@ -459,7 +459,7 @@ public final class Transactions implements AutoCloseable {
         }
     }
 
-    Stream<TransactionMetrics.Census> census() {
+    Stream<TransactionMetrics.Statistics> census() {
         return sweep.census();
     }
 

@@ -93,7 +93,7 @@ final class Acls {
         for (AccessRule rule : rules) {
             TYPES.forEach(
                     (theirs, ours) -> {
-                        if (ours == rule.resourceType() && hasWords(rule)) {
+                        if (ours == rule.resourceType() && isExpressibleAsAcl(rule)) {
                             acls.put(rule, acl(theirs, rule));
                         }
                     });
@@ -101,7 +101,7 @@ final class Acls {
         return acls;
     }
 
-    private static boolean hasWords(AccessRule rule) {
+    private static boolean isExpressibleAsAcl(AccessRule rule) {
         String pattern = rule.pattern();
         boolean cluster = rule.resourceType() == ResourceType.CLUSTER;
         return rule.operation() != Operation.CONFIGURE

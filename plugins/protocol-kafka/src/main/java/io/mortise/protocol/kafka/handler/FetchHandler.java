@@ -42,7 +42,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData> {
         } else if (session != null && session.busy()) {
             session.whenFree(() -> handle(request));
             if (namesAll(asked)) { // a closing consumer must not wait for its long poll
-                session.hurry();
+                session.completePendingFetch();
             }
         } else if (namesAll(asked)) {
             fetchAll(request, session);

@@ -150,10 +150,10 @@ final class FetchOperation {
         afterRecords = 0;
         rulesVersion = connection.identity().rulesVersion();
         targets.refresh(services, connection);
-        readOn();
+        resumeReading();
     }
 
-    private void readOn() {
+    private void resumeReading() {
         while (next < targets.size()) {
             FetchSlot slot = targets.slot(next++);
             slot.check(sees);
@@ -174,7 +174,7 @@ final class FetchOperation {
     }
 
     /**
-     * Reads one partition. Returns false if the read completes asynchronously; {@link #readOn} is
+     * Reads one partition. Returns false if the read completes asynchronously; {@link #resumeReading} is
      * then called again.
      */
     private boolean read(FetchSlot slot, Partition log, int maxBytes) {
@@ -202,7 +202,7 @@ final class FetchOperation {
                     onRead(slot, batches, refusal);
                     turn[0] = true;
                     if (turn[1] && !done) {
-                        readOn();
+                        resumeReading();
                     }
                 });
         turn[1] = true;
@@ -335,7 +335,7 @@ final class FetchOperation {
     private void respond() {
         stopWaiting();
         if (rulesVersion != connection.identity().rulesVersion()) {
-            askAgain();
+            reauthorize();
         }
         FetchResponseData response = new FetchResponseData();
         long offsets = 0;
@@ -343,7 +343,7 @@ final class FetchOperation {
         Tracing.Peer peer = tracing.active() ? request.peer() : null;
         for (int i = 0; i < targets.size(); i++) {
             FetchSlot slot = targets.slot(i);
-            if (whole || slot.isNews()) {
+            if (whole || slot.hasChanges()) {
                 offsets += slot.offsetsFound();
                 if (peer != null) {
                     slot.trace(tracing, peer);
@@ -362,10 +362,10 @@ final class FetchOperation {
     }
 
     /** Repeats the authorization check because the access rules changed during the read. */
-    private void askAgain() {
+    private void reauthorize() {
         targets.refresh(services, connection);
         for (int i = 0; i < targets.size(); i++) {
-            targets.slot(i).mindTopic();
+            targets.slot(i).discardIfUnreadable();
         }
     }
 

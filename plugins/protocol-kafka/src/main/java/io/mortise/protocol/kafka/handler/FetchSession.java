@@ -163,7 +163,7 @@ final class FetchSession {
     }
 
     /** Makes the pending fetch, if any, respond without waiting further. */
-    void hurry() {
+    void completePendingFetch() {
         if (answerNow != null) {
             answerNow.run();
         }

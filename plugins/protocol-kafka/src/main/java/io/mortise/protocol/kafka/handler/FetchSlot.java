@@ -190,7 +190,7 @@ final class FetchSlot {
     }
 
     /** Discards the records that were read if the topic is no longer readable. */
-    void mindTopic() {
+    void discardIfUnreadable() {
         if (topic.error() != Errors.NONE) {
             error = topic.error();
             releaseRecords();
@@ -231,7 +231,7 @@ final class FetchSlot {
      * Returns true if an incremental response must include this partition (KIP-227), because it has
      * records, an error or changed offsets.
      */
-    boolean isNews() {
+    boolean hasChanges() {
         Partition log = partition;
         return records != null
                 || skipped != null

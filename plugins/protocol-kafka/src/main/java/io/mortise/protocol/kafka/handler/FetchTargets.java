@@ -3,7 +3,7 @@
 
 package io.mortise.protocol.kafka.handler;
 
-import io.mortise.protocol.kafka.session.ClientNotes;
+import io.mortise.protocol.kafka.session.ClientInfo;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.protocol.ConnectedClient.Source;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /** The topics and partitions of one fetch or fetch session. Confined to the event loop. */
-final class FetchTargets implements ClientNotes.Fetched {
+final class FetchTargets implements ClientInfo.Fetched {
     private final List<FetchedTopic> topics = new ArrayList<>(4);
     private final List<FetchSlot> slots = new ArrayList<>(4);
     private int first;

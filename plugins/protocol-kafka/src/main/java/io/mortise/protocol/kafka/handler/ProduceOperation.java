@@ -168,9 +168,9 @@ final class ProduceOperation implements Runnable {
         ByteBuffer bytes = data.records() instanceof MemoryRecords r ? r.buffer() : null;
         long now = services.clock().wallMillis();
         RecordRules rules = RecordRules.of(known, now);
-        ProducedBatch.Fault fault = ProducedBatch.judge(bytes, request.version(), rules);
+        ProducedBatch.Fault fault = ProducedBatch.validate(bytes, request.version(), rules);
         if (fault == null && bytes != null) {
-            fault = TransactionalProduce.judge(transaction, known, data.index(), bytes);
+            fault = TransactionalProduce.validate(transaction, known, data.index(), bytes);
         }
         if (fault != null || bytes == null) {
             return refuse(

@@ -22,18 +22,18 @@ public final class SecurityHandlers {
     /** Adds the handlers to the API table. */
     public static void add(ApiTable apis, ProtocolContext context, ClientQuotas quotas) {
         var security = new SecurityAdministration(context.accessControl());
-        apis.add(Api.DESCRIBE_ACLS, aside(context, new DescribeAclsHandler(security)))
+        apis.add(Api.DESCRIBE_ACLS, offEventLoop(context, new DescribeAclsHandler(security)))
                 .add(Api.CREATE_ACLS, audited(context, new CreateAclsHandler(security)))
                 .add(Api.DELETE_ACLS, audited(context, new DeleteAclsHandler(security)))
                 .add(
                         Api.DESCRIBE_CLIENT_QUOTAS,
-                        aside(context, new DescribeClientQuotasHandler(quotas)))
+                        offEventLoop(context, new DescribeClientQuotasHandler(quotas)))
                 .add(
                         Api.ALTER_CLIENT_QUOTAS,
                         audited(context, new AlterClientQuotasHandler(quotas)))
                 .add(
                         Api.DESCRIBE_USER_SCRAM_CREDENTIALS,
-                        aside(context, new DescribeUserScramCredentialsHandler(security)))
+                        offEventLoop(context, new DescribeUserScramCredentialsHandler(security)))
                 .add(
                         Api.ALTER_USER_SCRAM_CREDENTIALS,
                         audited(context, new AlterUserScramCredentialsHandler(security)));
@@ -41,14 +41,14 @@ public final class SecurityHandlers {
 
     private static <Q extends ApiMessage> RequestHandler<Q> audited(
             ProtocolContext context, RequestHandler<Q> handler) {
-        return new AuditedHandler<>(context.audit(), aside(context, handler));
+        return new AuditedHandler<>(context.audit(), offEventLoop(context, handler));
     }
 
     /**
      * Runs a handler outside the event loop, because it may scan up to 100,000 users, rules or
      * quotas.
      */
-    private static <Q extends ApiMessage> RequestHandler<Q> aside(
+    private static <Q extends ApiMessage> RequestHandler<Q> offEventLoop(
             ProtocolContext context, RequestHandler<Q> handler) {
         return request ->
                 context.scheduler()

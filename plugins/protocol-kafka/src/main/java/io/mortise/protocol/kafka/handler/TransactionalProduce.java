@@ -128,10 +128,10 @@ final class TransactionalProduce {
         }
         KafkaConnection connection = request.connection();
         connection.stall();
-        var _ = admission.thenAccept(it -> connection.loop().execute(() -> goOn(it)));
+        var _ = admission.thenAccept(it -> connection.loop().execute(() -> resume(it)));
     }
 
-    private void goOn(Admission admission) {
+    private void resume(Admission admission) {
         KafkaConnection connection = request.connection();
         try {
             append(admission);
@@ -159,15 +159,15 @@ final class TransactionalProduce {
      *
      * @param of the request's transaction, or null if it has no transactional id
      */
-    static ProducedBatch.@Nullable Fault judge(
+    static ProducedBatch.@Nullable Fault validate(
             @Nullable TransactionalProduce of, Topic topic, int index, ByteBuffer batch) {
         if (!transactional(batch)) {
             return null;
         }
-        return of == null ? WITHOUT_ID : of.judge(topic, index, batch);
+        return of == null ? WITHOUT_ID : of.validate(topic, index, batch);
     }
 
-    private ProducedBatch.@Nullable Fault judge(Topic topic, int index, ByteBuffer batch) {
+    private ProducedBatch.@Nullable Fault validate(Topic topic, int index, ByteBuffer batch) {
         if (error != Errors.NONE) {
             return new ProducedBatch.Fault(
                     TransactionCalls.ofWrite(

@@ -41,7 +41,7 @@ public final class ProducedBatch {
      *
      * @return null if the batch may be appended
      */
-    public static @Nullable Fault judge(
+    public static @Nullable Fault validate(
             @Nullable ByteBuffer records, short produceVersion, RecordRules rules) {
         Fault fault = judgeFrame(records);
         if (fault != null || records == null) {

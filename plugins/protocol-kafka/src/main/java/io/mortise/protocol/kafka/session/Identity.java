@@ -54,7 +54,7 @@ public final class Identity {
      * The maximum session lifetime reported to clients. Larger values overflow their timers and
      * cause endless re-authentication.
      */
-    private static final long MAX_TOLD_MILLIS = Integer.MAX_VALUE;
+    private static final long MAX_REPORTED_LIFETIME_MILLIS = Integer.MAX_VALUE;
 
     /**
      * The time that a re-authentication may continue after expiry, so that a SCRAM client can run
@@ -94,7 +94,7 @@ public final class Identity {
      * it is unlimited.
      */
     public long lifeMillis() {
-        return exchange == null ? Math.min(lifeMillis, MAX_TOLD_MILLIS) : 0;
+        return exchange == null ? Math.min(lifeMillis, MAX_REPORTED_LIFETIME_MILLIS) : 0;
     }
 
     @Nullable Principal principalIfKnown() {

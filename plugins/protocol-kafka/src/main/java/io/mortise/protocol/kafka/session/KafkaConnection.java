@@ -69,7 +69,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private final Throttle throttle;
     private final MemoryBudget memory;
     private final FrameReservation frameMemory;
-    private final ClientNotes notes = new ClientNotes();
+    private final ClientInfo notes = new ClientInfo();
     private final EmptyRanges emptyRanges = new EmptyRanges();
     private final Deque<ByteBuf> backlog = new ArrayDeque<>();
     private final Deque<Request<?>> waiting = new ArrayDeque<>();
@@ -111,7 +111,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     }
 
     /** Returns the information that the client's requests have provided about it. */
-    public ClientNotes notes() {
+    public ClientInfo notes() {
         return notes;
     }
 

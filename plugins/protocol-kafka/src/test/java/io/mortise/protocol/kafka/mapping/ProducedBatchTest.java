@@ -55,7 +55,7 @@ class ProducedBatchTest {
     }
 
     private static Errors judge(ByteBuffer batch) {
-        ProducedBatch.Fault fault = ProducedBatch.judge(batch, VERSION, ANY);
+        ProducedBatch.Fault fault = ProducedBatch.validate(batch, VERSION, ANY);
         return fault == null ? Errors.NONE : fault.error();
     }
 
@@ -130,19 +130,19 @@ class ProducedBatchTest {
         ByteBuffer some =
                 MemoryRecords.withRecords(compression, keyed, new SimpleRecord(bytes("v")))
                         .buffer();
-        assertThat(ProducedBatch.judge(all, VERSION, KEYED)).isNull();
-        ProducedBatch.Fault fault = ProducedBatch.judge(some, VERSION, KEYED);
+        assertThat(ProducedBatch.validate(all, VERSION, KEYED)).isNull();
+        ProducedBatch.Fault fault = ProducedBatch.validate(some, VERSION, KEYED);
         assertThat(fault).isNotNull();
         assertThat(fault.error()).isEqualTo(Errors.INVALID_RECORD);
         assertThat(fault.message()).contains("record 1 has no key");
-        assertThat(ProducedBatch.judge(some, VERSION, ANY)).isNull();
+        assertThat(ProducedBatch.validate(some, VERSION, ANY)).isNull();
     }
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
     void timestampsHaveBounds(CompressionType codec) {
         ByteBuffer batch = batch(codec); // from 1000 to 1019
-        assertThat(ProducedBatch.judge(batch, VERSION, new RecordRules(false, 1000, 1019)))
+        assertThat(ProducedBatch.validate(batch, VERSION, new RecordRules(false, 1000, 1019)))
                 .isNull();
         assertThat(untimely(batch, 1001, 1019)).contains("timestamp 1000 of record 0", "1001");
         assertThat(untimely(batch, 1000, 1018)).contains("timestamp 1019 of record 19", "1018");
@@ -159,13 +159,13 @@ class ProducedBatchTest {
     void recordsMayHaveNoTimestamp() {
         SimpleRecord record = new SimpleRecord(-1, bytes("k"), bytes("v"));
         ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, record).buffer();
-        assertThat(ProducedBatch.judge(batch, VERSION, new RecordRules(false, 1000, 1019)))
+        assertThat(ProducedBatch.validate(batch, VERSION, new RecordRules(false, 1000, 1019)))
                 .isNull();
     }
 
     private static String untimely(ByteBuffer batch, long earliest, long latest) {
         ProducedBatch.Fault fault =
-                ProducedBatch.judge(batch, VERSION, new RecordRules(false, earliest, latest));
+                ProducedBatch.validate(batch, VERSION, new RecordRules(false, earliest, latest));
         assertThat(fault).isNotNull();
         assertThat(fault.error()).isEqualTo(Errors.INVALID_TIMESTAMP);
         return fault.message();
@@ -186,7 +186,7 @@ class ProducedBatchTest {
     @Test
     void zstdNeedsProduce7() {
         ProducedBatch.Fault fault =
-                ProducedBatch.judge(batch(CompressionType.ZSTD), (short) 6, ANY);
+                ProducedBatch.validate(batch(CompressionType.ZSTD), (short) 6, ANY);
         assertThat(fault).isNotNull();
         assertThat(fault.error()).isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
     }

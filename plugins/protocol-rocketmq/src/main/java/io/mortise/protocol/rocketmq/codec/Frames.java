@@ -163,7 +163,7 @@ public final class Frames {
                     .append(",\"flag\":")
                     .append(flag);
             if (remark != null) {
-                Json.string(json.append(",\"remark\":"), remark);
+                JsonWriter.string(json.append(",\"remark\":"), remark);
             }
             writeJson(json, fields);
             out.writeBytes(
@@ -182,8 +182,8 @@ public final class Frames {
         for (int i = 0; i < fields.length; i += 2) {
             Object value = fields[i + 1];
             if (value != null) {
-                Json.string(json.append(separator), String.valueOf(fields[i]));
-                Json.string(json.append(':'), value.toString());
+                JsonWriter.string(json.append(separator), String.valueOf(fields[i]));
+                JsonWriter.string(json.append(':'), value.toString());
                 separator = ",";
             }
         }

@@ -133,7 +133,7 @@ public final class Catalog implements Registration {
     public Map<String, Topic> all(Caller caller) {
         Map<String, Topic> all = new TreeMap<>();
         for (Topic topic : topics.all(caller.tenant())) {
-            String name = topic.internal() ? null : names.spelled(topic.name());
+            String name = topic.internal() ? null : names.rocketMqName(topic.name());
             String group = name == null ? null : Names.groupOf(name);
             if (name != null
                     && (group == null

@@ -29,10 +29,10 @@ public final class Delays {
     private static final String HANDLE_VERSION = "v1";
 
     private final Broker broker;
-    private final Settings settings;
+    private final RocketMqSettings settings;
     private final Catalog catalog;
 
-    Delays(Broker broker, Settings settings, Catalog catalog) {
+    Delays(Broker broker, RocketMqSettings settings, Catalog catalog) {
         this.broker = broker;
         this.settings = settings;
         this.catalog = catalog;

@@ -3,7 +3,7 @@
 package io.mortise.protocol.rocketmq.core;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.MalformedException;
 
 import java.util.Collections;
@@ -62,7 +62,7 @@ public record GroupSettings(
 
     /** Returns the settings in the JSON form that {@link #of} reads. */
     public Map<String, Object> json() {
-        return Json.object(
+        return JsonWriter.object(
                 "consumeEnable",
                 consumeEnable,
                 "consumeBroadcastEnable",

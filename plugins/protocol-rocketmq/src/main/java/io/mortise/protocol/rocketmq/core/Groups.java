@@ -5,7 +5,7 @@ package io.mortise.protocol.rocketmq.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.spi.Reason;
@@ -39,14 +39,14 @@ public final class Groups implements Registration {
      */
     private static final long YOUNG_QUEUE_BYTES = 1L << 30;
 
-    private final Settings limits;
+    private final RocketMqSettings limits;
     private final MemoryBudget memory;
     private final DefinitionTable<GroupSettings> table;
     private final Set<GroupId> creating = ConcurrentHashMap.newKeySet();
     private final List<Function<GroupId, CompletionStage<?>>> deletions =
             new CopyOnWriteArrayList<>();
 
-    Groups(Definitions definitions, Settings limits, MemoryBudget memory) {
+    Groups(Definitions definitions, RocketMqSettings limits, MemoryBudget memory) {
         this.memory = memory;
         this.limits = limits;
         this.table =
@@ -140,7 +140,7 @@ public final class Groups implements Registration {
         if (!exists(group)) {
             checkRoom();
         }
-        return table.put(group.toString(), Json.text(settings.json()));
+        return table.put(group.toString(), JsonWriter.text(settings.json()));
     }
 
     /**

@@ -87,12 +87,12 @@ public final class HalfMessages {
     private final Broker broker;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final Settings settings;
+    private final RocketMqSettings settings;
     private final Map<Long, Undecided> undecided = new ConcurrentHashMap<>();
     private final Map<GroupId, List<Checker>> checkers = new ConcurrentHashMap<>();
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
-    HalfMessages(ProtocolContext context, Settings settings) {
+    HalfMessages(ProtocolContext context, RocketMqSettings settings) {
         this.broker = context.broker();
         this.clock = context.clock();
         this.scheduler = context.scheduler();

@@ -4,7 +4,7 @@ package io.mortise.protocol.rocketmq.core;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.mapping.Filter;
-import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.protocol.rocketmq.mapping.StoredMessageEncoder;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Records;
 import io.mortise.spi.broker.Topic;
@@ -32,11 +32,11 @@ public final class QueueReaders {
     /** The read state of one queue. */
     public static final class Reading {
         private final Records.Reader reader;
-        private final StoredForm form;
+        private final StoredMessageEncoder form;
         private @Nullable Subscription subscription;
         private boolean used;
 
-        private Reading(Records.Reader reader, StoredForm form) {
+        private Reading(Records.Reader reader, StoredMessageEncoder form) {
             this.reader = reader;
             this.form = form;
         }
@@ -45,7 +45,7 @@ public final class QueueReaders {
             return reader;
         }
 
-        public StoredForm form() {
+        public StoredMessageEncoder form() {
             return form;
         }
 
@@ -96,10 +96,10 @@ public final class QueueReaders {
     }
 
     /** Creates an encoder for the topic's messages. Thread-safe. */
-    public StoredForm form(Topic topic) {
-        return new StoredForm(
+    public StoredMessageEncoder form(Topic topic) {
+        return new StoredMessageEncoder(
                 topic,
-                Objects.requireNonNullElse(services.names().spelled(topic.name()), topic.name()),
+                Objects.requireNonNullElse(services.names().rocketMqName(topic.name()), topic.name()),
                 storeHost,
                 services.settings().clusterName());
     }

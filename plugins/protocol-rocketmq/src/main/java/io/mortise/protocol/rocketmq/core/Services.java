@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record Services(
         ProtocolContext context,
-        Settings settings,
+        RocketMqSettings settings,
         Names names,
         Records records,
         Catalog catalog,
@@ -39,7 +39,7 @@ public record Services(
      * background.
      */
     public static Services start(ProtocolContext context) {
-        Settings settings = Settings.of(context.config());
+        RocketMqSettings settings = RocketMqSettings.of(context.config());
         var names = new Names(context.config().text("topicAliases"));
         Records records = Objects.requireNonNull(context.broker().messages().records());
         var catalog = new Catalog(context, names, settings.autoCreateTopics());

@@ -5,7 +5,7 @@ package io.mortise.protocol.rocketmq.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
 import io.mortise.spi.broker.Topic;
 
@@ -50,8 +50,8 @@ public record TopicSettings(
     }
 
     String text() {
-        return Json.text(
-                Json.object(
+        return JsonWriter.text(
+                JsonWriter.object(
                         "perm",
                         permission,
                         "type",

@@ -12,7 +12,7 @@ import io.mortise.protocol.rocketmq.grpc.wire.Endpoints;
 import io.mortise.protocol.rocketmq.grpc.wire.Requests;
 import io.mortise.protocol.rocketmq.grpc.wire.Resource;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
-import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientSettings;
 import io.mortise.protocol.rocketmq.grpc.wire.StackTraces;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
 import io.mortise.protocol.rocketmq.mapping.Names;
@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Implements the gRPC methods that all clients use: routes, settings and heartbeats. */
-record ClientMethods(Services services, Lookups lookups) {
+record ClientMethods(Services services, RequestResolver lookups) {
     static final String NO_LITE_TOPICS = "Mortise does not support lite topics";
 
     private static final int BATCH_SIZE = 32;
@@ -110,7 +110,7 @@ record ClientMethods(Services services, Lookups lookups) {
                 // On a new connection, some clients send their settings only minutes later.
                 request.session()
                         .describe(
-                                new Settings(
+                                new ClientSettings(
                                         heartbeat.type(),
                                         List.of(),
                                         heartbeat.group(),
@@ -129,11 +129,11 @@ record ClientMethods(Services services, Lookups lookups) {
 
     /** Handles a client's settings or its response to a telemetry command. */
     void telemetry(Request request) {
-        Settings said = Settings.read(request.bytes());
+        ClientSettings said = ClientSettings.read(request.bytes());
         if (said == null) {
             StackTraces traces = StackTraces.read(request.bytes());
             if (traces != null) {
-                request.session().told(traces);
+                request.session().onStackTraces(traces);
             }
             return;
         }

@@ -13,9 +13,9 @@ import io.mortise.protocol.rocketmq.grpc.wire.ClientType;
 import io.mortise.protocol.rocketmq.grpc.wire.Message;
 import io.mortise.protocol.rocketmq.grpc.wire.Resource;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
-import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientSettings;
 import io.mortise.protocol.rocketmq.grpc.wire.StackTraces;
-import io.mortise.protocol.rocketmq.pop.Holder;
+import io.mortise.protocol.rocketmq.pop.LeaseRenewer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -45,7 +45,7 @@ final class ClientSession implements HalfMessages.Checker {
     private final GrpcClient client;
     private final Caller caller;
     private final String clientId;
-    private final Holder holder = new Holder();
+    private final LeaseRenewer holder = new LeaseRenewer();
 
     /** The topics for which the client receives transaction checks, by full name. */
     private final Map<String, Producing> producing = new HashMap<>();
@@ -87,12 +87,12 @@ final class ClientSession implements HalfMessages.Checker {
         return client.loop();
     }
 
-    Holder holder() {
+    LeaseRenewer holder() {
         return holder;
     }
 
     /** Returns the client's latest settings, or null if none are known. */
-    @Nullable Settings settings() {
+    @Nullable ClientSettings settings() {
         return member == null ? null : member.settings();
     }
 
@@ -127,7 +127,7 @@ final class ClientSession implements HalfMessages.Checker {
      * Applies the client's settings and uses the call that carried them as the telemetry stream for
      * commands.
      */
-    void attach(Call call, Settings said) {
+    void attach(Call call, ClientSettings said) {
         describe(said);
         telemetry = call;
         call.onEnd(
@@ -141,7 +141,7 @@ final class ClientSession implements HalfMessages.Checker {
     }
 
     /** Updates the settings with which administration tools list the client. */
-    void describe(Settings said) {
+    void describe(ClientSettings said) {
         long since = member == null ? services.clock().wallMillis() : member.sinceMillis();
         member = new GrpcMember(this, clientId, said, since);
         Registration before = consuming;
@@ -222,7 +222,7 @@ final class ClientSession implements HalfMessages.Checker {
                 Reason.BUSY, "the client '" + clientId + "' did not send its stack traces");
     }
 
-    void told(StackTraces answer) {
+    void onStackTraces(StackTraces answer) {
         if (answer.nonce().equals(Long.toString(nonce))) {
             stackTraces.complete(answer.text());
         }

@@ -12,7 +12,7 @@ import io.mortise.protocol.rocketmq.grpc.transport.GrpcConnection;
 import io.mortise.protocol.rocketmq.grpc.transport.GrpcStatus;
 import io.mortise.protocol.rocketmq.grpc.wire.Code;
 import io.mortise.protocol.rocketmq.grpc.wire.Responses;
-import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientSettings;
 import io.mortise.protocol.rocketmq.grpc.wire.Status;
 import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 import io.mortise.spi.Refusal;
@@ -56,7 +56,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     private static final int MAX_SESSIONS = 1024;
 
     /** The maximum number of messages on one stream that may wait for authentication. */
-    private static final int MAX_UNJUDGED = 4;
+    private static final int MAX_UNAUTHENTICATED_MESSAGES = 4;
 
     /** The maximum size of sends that are not yet durable, including those of cancelled calls. */
     private static final long MAX_SENDING_BYTES = 64 * 1024 * 1024;
@@ -72,7 +72,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     private final Services services;
     private final Methods methods;
     private final Connection connection;
-    private final Login login;
+    private final GrpcAuthenticator login;
     private final Sender sender;
     private final long openedNanos;
     private final Map<SessionKey, ClientSession> sessions = new HashMap<>();
@@ -85,7 +85,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         this.methods = methods;
         this.openedNanos = services.clock().nanoTime();
         this.connection = connection;
-        this.login = new Login(services.broker().security(), connection);
+        this.login = new GrpcAuthenticator(services.broker().security(), connection);
         this.sender = new Sender(services, loop(), () -> {}); // send() limits the pending bytes
         this.sweeps =
                 loop().scheduleWithFixedDelay(
@@ -200,7 +200,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                     call.finish(
                             GrpcStatus.INVALID_ARGUMENT,
                             "this method accepts only one request message");
-                } else if (++unjudged > MAX_UNJUDGED) {
+                } else if (++unjudged > MAX_UNAUTHENTICATED_MESSAGES) {
                     call.finish(
                             GrpcStatus.RESOURCE_EXHAUSTED,
                             "too many commands are waiting for authentication on this stream");
@@ -347,7 +347,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         int inFlight = 0;
         for (ClientSession session : sessions.values()) {
             inFlight += session.holder().size();
-            Settings settings = session.settings();
+            ClientSettings settings = session.settings();
             if (settings != null) {
                 details.put("type", settings.type().name());
                 details.put("language", settings.language());

@@ -4,11 +4,11 @@ package io.mortise.protocol.rocketmq.grpc;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.Frames;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.core.GrpcMembers;
 import io.mortise.protocol.rocketmq.grpc.wire.ClientType;
 import io.mortise.protocol.rocketmq.grpc.wire.Requests;
-import io.mortise.protocol.rocketmq.grpc.wire.Settings;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientSettings;
 import io.netty.util.NetUtil;
 
 import java.util.Arrays;
@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Presents a gRPC client's settings to remoting tools in the same way as RocketMQ's proxy. */
-record GrpcMember(ClientSession session, String clientId, Settings settings, long sinceMillis)
+record GrpcMember(ClientSession session, String clientId, ClientSettings settings, long sinceMillis)
         implements GrpcMembers.Member {
     @Override
     public String address() {
@@ -60,13 +60,13 @@ record GrpcMember(ClientSession session, String clientId, Settings settings, lon
     @Override
     public Map<String, Map<String, ?>> subscriptionTable() {
         Map<String, Map<String, ?>> table = new HashMap<>();
-        for (Settings.Subscription each : settings.subscriptions()) {
+        for (ClientSettings.Subscription each : settings.subscriptions()) {
             String topic = each.topic().fullName();
             Requests.FilterExpression filter = each.filter();
             String expression = filter.expression().isBlank() ? "*" : filter.expression();
             table.put(
                     topic,
-                    Json.object(
+                    JsonWriter.object(
                             "topic",
                             topic,
                             "expressionType",

@@ -26,7 +26,7 @@ final class Methods {
     private final Map<String, Consumer<Request>> byPath = new HashMap<>();
 
     Methods(Services services, PopQueues pop) {
-        var lookups = new Lookups(services);
+        var lookups = new RequestResolver(services);
         var clients = new ClientMethods(services, lookups);
         add("QueryRoute", clients::queryRoute);
         add("QueryAssignment", clients::queryAssignment);

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Implements the gRPC methods of push consumers and simple consumers. */
-record PopMethods(Services services, Lookups lookups, PopQueues pop) {
+record PopMethods(Services services, RequestResolver lookups, PopQueues pop) {
     static final Status NO_MESSAGE = new Status(Code.MESSAGE_NOT_FOUND, "no new message");
 
     private static final long TOPIC_CHECK_MILLIS = 200;
@@ -41,7 +41,7 @@ record PopMethods(Services services, Lookups lookups, PopQueues pop) {
 
     void receive(Request request) {
         var receive = Requests.ReceiveMessage.read(request.bytes());
-        receive(request, receive, Lookups.waitMillis(request, receive.pollMillis()));
+        receive(request, receive, RequestResolver.waitMillis(request, receive.pollMillis()));
     }
 
     private void receive(Request request, Requests.ReceiveMessage receive, long waitMillis) {

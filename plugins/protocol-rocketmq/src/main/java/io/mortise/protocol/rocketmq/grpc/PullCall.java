@@ -59,13 +59,13 @@ final class PullCall implements Records.Visitor {
 
     void start(long waitMillis) {
         Registration watch =
-                partition.onAdvance(Partition.Visibility.STABLE, request.loop(), _ -> goOn());
+                partition.onAdvance(Partition.Visibility.STABLE, request.loop(), _ -> advance());
         ScheduledFuture<?> timeout =
                 request.loop()
                         .schedule(
                                 () -> {
                                     late = true;
-                                    goOn();
+                                    advance();
                                 },
                                 waitMillis,
                                 TimeUnit.MILLISECONDS);
@@ -76,10 +76,10 @@ final class PullCall implements Records.Visitor {
                             timeout.cancel(false);
                             reader.close();
                         });
-        goOn();
+        advance();
     }
 
-    private void goOn() {
+    private void advance() {
         if (reading || request.call().ended()) {
             return;
         }
@@ -124,7 +124,7 @@ final class PullCall implements Records.Visitor {
         if (refusal != null && found.isEmpty()) {
             request.answer(StatusException.statusOf(refusal));
         } else {
-            request.loop().execute(this::goOn); // lets other tasks run between reads
+            request.loop().execute(this::advance); // lets other tasks run between reads
         }
     }
 }

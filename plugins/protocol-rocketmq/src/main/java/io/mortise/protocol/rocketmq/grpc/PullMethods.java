@@ -19,7 +19,7 @@ import io.mortise.spi.broker.Topic;
  * Implements the gRPC methods that read by offset. Offsets are shared with the remoting consumers
  * of the same group.
  */
-record PullMethods(Services services, Lookups lookups) {
+record PullMethods(Services services, RequestResolver lookups) {
     void pull(Request request) {
         var pull = Requests.PullMessage.read(request.bytes());
         services.groups().requireConsuming(lookups.group(request, pull.group()));
@@ -34,7 +34,7 @@ record PullMethods(Services services, Lookups lookups) {
         }
         Filter filter = lookups.filter(pull.filter());
         new PullCall(services, request, pull, partition, filter)
-                .start(Lookups.waitMillis(request, pull.pollMillis()));
+                .start(RequestResolver.waitMillis(request, pull.pollMillis()));
     }
 
     void updateOffset(Request request) {

@@ -3,7 +3,7 @@
 package io.mortise.protocol.rocketmq.handler;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.core.DefinitionTable;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.Services;
@@ -102,7 +102,7 @@ final class Assignments implements Registration {
                         "messageQueueAssignments",
                         ids.mapToObj(
                                         id ->
-                                                Json.object(
+                                                JsonWriter.object(
                                                         "messageQueue",
                                                         remoting.queue(name, id),
                                                         "mode",

@@ -4,7 +4,7 @@ package io.mortise.protocol.rocketmq.handler;
 
 import io.mortise.protocol.rocketmq.codec.Command;
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.RequestCode;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
@@ -49,7 +49,7 @@ final class ClientAdministration {
         members.forEach(member -> subscriptions.putAll(member.subscriptionTable()));
         Fields first = members.getFirst().data();
         request.replyJson(
-                Json.object(
+                JsonWriter.object(
                         "connectionSet",
                         connections(members),
                         "subscriptionTable",
@@ -76,7 +76,7 @@ final class ClientAdministration {
         return members.stream()
                 .map(
                         it ->
-                                Json.object(
+                                JsonWriter.object(
                                         "clientId",
                                         it.clientId(),
                                         "clientAddr",
@@ -101,7 +101,7 @@ final class ClientAdministration {
                                 .findAny()
                                 .orElse(null);
         request.replyJson(
-                Json.object("group", group.name(), "topic", topic, "subscriptionData", data));
+                JsonWriter.object("group", group.name(), "topic", topic, "subscriptionData", data));
     }
 
     void producers(Request request) {
@@ -128,7 +128,7 @@ final class ClientAdministration {
                     remoting.producers(group).stream()
                             .map(
                                     it ->
-                                            Json.object(
+                                            JsonWriter.object(
                                                     "clientId",
                                                     it.clientId(),
                                                     "remoteIP",
@@ -180,7 +180,7 @@ final class ClientAdministration {
                         : CompletableFuture.completedFuture(""),
                 threads ->
                         request.replyJson(
-                                Json.object(
+                                JsonWriter.object(
                                         "properties",
                                         Map.of(
                                                 "PROP_CONSUME_TYPE",
@@ -204,7 +204,7 @@ final class ClientAdministration {
         String id = request.fields().text("msgId");
         relay(
                 request,
-                Offsets.stored(services, request, MessageIds.position(id))
+                OffsetHandler.stored(services, request, MessageIds.position(id))
                         .thenCompose(
                                 message ->
                                         member.connection()

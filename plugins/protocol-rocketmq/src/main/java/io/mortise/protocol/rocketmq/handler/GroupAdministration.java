@@ -5,7 +5,7 @@ package io.mortise.protocol.rocketmq.handler;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.GroupSettings;
 import io.mortise.protocol.rocketmq.core.Groups;
@@ -96,7 +96,7 @@ final class GroupAdministration {
     }
 
     private static Object config(String name, GroupSettings settings) {
-        Map<String, Object> config = Json.object("groupName", name, "retryQueueNums", 1);
+        Map<String, Object> config = JsonWriter.object("groupName", name, "retryQueueNums", 1);
         config.putAll(settings.json());
         return config;
     }

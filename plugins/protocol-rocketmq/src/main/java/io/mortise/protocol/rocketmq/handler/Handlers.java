@@ -65,7 +65,7 @@ public final class Handlers implements Handler, Registration {
     }
 
     private void addProducers(Remoting remoting) {
-        var sends = new Sends(remoting);
+        var sends = new SendHandler(remoting);
         add(RequestCode.SEND_MESSAGE, it -> sends.send(it, SendFields.LONG));
         add(RequestCode.SEND_MESSAGE_V2, it -> sends.send(it, SendFields.SHORT));
         add(RequestCode.SEND_BATCH_MESSAGE, it -> sends.send(it, SendFields.SHORT));
@@ -76,9 +76,9 @@ public final class Handlers implements Handler, Registration {
     }
 
     private void addConsumers(Remoting remoting) {
-        var heartbeats = new Heartbeats(remoting);
-        var pulls = new Pulls(remoting);
-        var offsets = new Offsets(remoting);
+        var heartbeats = new HeartbeatHandler(remoting);
+        var pulls = new PullHandler(remoting);
+        var offsets = new OffsetHandler(remoting);
         add(RequestCode.HEART_BEAT, heartbeats::heartbeat);
         add(RequestCode.UNREGISTER_CLIENT, heartbeats::unregister);
         add(RequestCode.CHECK_CLIENT_CONFIG, heartbeats::checkSubscription);
@@ -87,7 +87,7 @@ public final class Handlers implements Handler, Registration {
         add(RequestCode.UNLOCK_BATCH_MQ, heartbeats::unlock);
         add(RequestCode.PULL_MESSAGE, pulls::pull);
         add(RequestCode.LITE_PULL_MESSAGE, pulls::pull);
-        add(RequestCode.CONSUMER_SEND_MSG_BACK, new Retries(remoting.services())::sendBack);
+        add(RequestCode.CONSUMER_SEND_MSG_BACK, new SendBackHandler(remoting.services())::sendBack);
         add(RequestCode.QUERY_CONSUMER_OFFSET, offsets::committed);
         add(RequestCode.UPDATE_CONSUMER_OFFSET, offsets::commit);
         add(RequestCode.GET_MIN_OFFSET, offsets::min);
@@ -99,7 +99,7 @@ public final class Handlers implements Handler, Registration {
     }
 
     private void addPop(Remoting remoting) {
-        var pops = new Pops(remoting);
+        var pops = new PopHandler(remoting);
         add(RequestCode.QUERY_ASSIGNMENT, assignments::query);
         add(RequestCode.SET_MESSAGE_REQUEST_MODE, assignments::setMode);
         add(RequestCode.POP_MESSAGE, pops::pop);
@@ -111,7 +111,7 @@ public final class Handlers implements Handler, Registration {
     private void addTopicsAndGroups(Remoting remoting) {
         var topics = new TopicAdministration(remoting);
         var groups = new GroupAdministration(remoting);
-        var progress = new Progress(remoting);
+        var progress = new GroupOffsetAdministration(remoting);
         add(RequestCode.UPDATE_AND_CREATE_TOPIC, topics::update);
         add(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, topics::updateList);
         add(RequestCode.DELETE_TOPIC_IN_BROKER, topics::delete);

@@ -8,7 +8,7 @@ import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.protocol.rocketmq.mapping.MessageMapping;
-import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.protocol.rocketmq.mapping.StoredMessageEncoder;
 import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.StoredMessage;
@@ -47,7 +47,7 @@ final class KeyQuery {
     private final long beginMillis;
     private final long endMillis;
     private final long startNanos;
-    private final StoredForm form;
+    private final StoredMessageEncoder form;
     private final ArrayDeque<Range> ranges = new ArrayDeque<>();
     private final ByteBuf body = Unpooled.buffer();
     private int count;
@@ -79,7 +79,7 @@ final class KeyQuery {
         for (int i = 0; i < topic.partitionCount(); i++) {
             Partition partition = Catalog.partition(topic, i);
             bounded.add(
-                    Lookups.offsetAt(request, partition, beginMillis)
+                    MessageLookup.offsetAt(request, partition, beginMillis)
                             .thenAccept(
                                     from ->
                                             ranges.add(
@@ -105,7 +105,7 @@ final class KeyQuery {
             ranges.add(new Range(range.partition(), range.from(), from));
         }
         request.after(
-                Lookups.scan(
+                MessageLookup.scan(
                         request,
                         range.partition(),
                         from,

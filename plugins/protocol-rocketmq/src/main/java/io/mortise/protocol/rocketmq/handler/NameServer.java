@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.handler;
 
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.DefinitionTable;
 import io.mortise.protocol.rocketmq.core.Services;
-import io.mortise.protocol.rocketmq.core.Settings;
+import io.mortise.protocol.rocketmq.core.RocketMqSettings;
 import io.mortise.protocol.rocketmq.core.TopicSettings;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.session.Rejection;
@@ -50,7 +50,7 @@ final class NameServer implements Registration {
                 new DefinitionTable<>(services.context().definitions(), "kv/", Function.identity());
     }
 
-    static String replyTopic(Settings settings) {
+    static String replyTopic(RocketMqSettings settings) {
         return settings.clusterName() + "_REPLY_TOPIC";
     }
 
@@ -101,7 +101,7 @@ final class NameServer implements Registration {
 
     private void route(Request request, int readQueues, int writeQueues, int permission) {
         Object queues =
-                Json.object(
+                JsonWriter.object(
                         "brokerName",
                         services.settings().brokerName(),
                         "perm",
@@ -113,7 +113,7 @@ final class NameServer implements Registration {
                         "writeQueueNums",
                         writeQueues);
         request.replyJson(
-                Json.object(
+                JsonWriter.object(
                         "brokerDatas",
                         List.of(broker(request)),
                         "filterServerTable",
@@ -127,7 +127,7 @@ final class NameServer implements Registration {
         String address = endpoint.host() + ":" + endpoint.port();
         // RocketMQ writes the broker id without quotes, and some clients parse that form by hand.
         boolean standard = request.fields().flag("acceptStandardJsonOnly", false);
-        return Json.object(
+        return JsonWriter.object(
                 "brokerAddrs",
                 Map.<Object, String>of(standard ? "0" : 0, address),
                 "brokerName",
@@ -137,9 +137,9 @@ final class NameServer implements Registration {
     }
 
     void cluster(Request request) {
-        Settings settings = services.settings();
+        RocketMqSettings settings = services.settings();
         request.replyJson(
-                Json.object(
+                JsonWriter.object(
                         "brokerAddrTable",
                         Map.of(settings.brokerName(), broker(request)),
                         "clusterAddrTable",

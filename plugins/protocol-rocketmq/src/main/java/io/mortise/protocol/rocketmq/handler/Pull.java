@@ -6,7 +6,7 @@ import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.GroupId;
 import io.mortise.protocol.rocketmq.core.QueueReaders;
 import io.mortise.protocol.rocketmq.mapping.Filter;
-import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.protocol.rocketmq.mapping.StoredMessageEncoder;
 import io.mortise.protocol.rocketmq.session.RemotingConnection;
 import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.Reason;
@@ -61,7 +61,7 @@ final class Pull implements Records.Visitor {
     private boolean answered;
     private boolean timedOut;
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
-    private @Nullable StoredForm form;
+    private @Nullable StoredMessageEncoder form;
     private @Nullable Registration reading;
     private @Nullable Registration waiting;
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.handler;
 
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.GroupId;
@@ -61,7 +61,7 @@ public record Remoting(
 
     /** Returns RocketMQ's MessageQueue as a JSON object. */
     Map<String, Object> queue(String topic, int queueId) {
-        return Json.object(
+        return JsonWriter.object(
                 "brokerName", services.settings().brokerName(), "queueId", queueId, "topic", topic);
     }
 

@@ -5,7 +5,7 @@ package io.mortise.protocol.rocketmq.handler;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.Catalog;
 import io.mortise.protocol.rocketmq.core.Meter;
@@ -213,13 +213,13 @@ final class TopicAdministration {
         Map<String, Object> table = new TreeMap<>();
         catalog.all(request.caller())
                 .forEach((name, topic) -> table.put(name, config(name, topic)));
-        request.replyJson(Json.object("topicConfigTable", table));
+        request.replyJson(JsonWriter.object("topicConfigTable", table));
     }
 
     private Object config(String name, Topic topic) {
         TopicSettings settings = catalog.settings(topic);
         boolean typed = !settings.messageType().equals(TopicSettings.DEFAULT.messageType());
-        return Json.object(
+        return JsonWriter.object(
                 "topicName",
                 name,
                 "readQueueNums",
@@ -246,7 +246,7 @@ final class TopicAdministration {
             Partition partition = Catalog.partition(topic, i);
             table.put(
                     remoting.queue(name, i),
-                    Json.object(
+                    JsonWriter.object(
                             "minOffset",
                             partition.logStartOffset(),
                             "maxOffset",

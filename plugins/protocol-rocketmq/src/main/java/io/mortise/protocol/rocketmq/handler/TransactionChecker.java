@@ -7,7 +7,7 @@ import io.mortise.protocol.rocketmq.codec.RequestCode;
 import io.mortise.protocol.rocketmq.core.Caller;
 import io.mortise.protocol.rocketmq.core.HalfMessages;
 import io.mortise.protocol.rocketmq.mapping.MessageIds;
-import io.mortise.protocol.rocketmq.mapping.StoredForm;
+import io.mortise.protocol.rocketmq.mapping.StoredMessageEncoder;
 import io.mortise.protocol.rocketmq.session.Member;
 import io.mortise.protocol.rocketmq.session.RemotingConnection;
 import io.netty.buffer.ByteBuf;
@@ -32,10 +32,10 @@ final class TransactionChecker implements HalfMessages.Checker {
         RemotingConnection connection = producer.connection();
         long position = MessageIds.held(half.id());
         ByteBuf body = Unpooled.buffer();
-        StoredForm form = connection.readers().form(half.topic());
+        StoredMessageEncoder form = connection.readers().form(half.topic());
         form.write(body, half.partition(), half.id(), position, half.heldMillis(), half.message());
         String messageId = half.message().properties().get(Properties.UNIQUE_KEY);
-        connection.tell(
+        connection.sendOneWay(
                 RequestCode.CHECK_TRANSACTION_STATE,
                 ByteBufUtil.getBytes(body),
                 "topic",

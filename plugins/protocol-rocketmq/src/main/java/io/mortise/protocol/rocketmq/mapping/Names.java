@@ -88,11 +88,11 @@ public final class Names {
             throw illegal(Reason.INVALID_TOPIC_NAME, "topic", name, MAX_TOPIC_CHARACTERS);
         }
         String stored = escape(name);
-        if (!name.equals(spelled(stored))) {
+        if (!name.equals(rocketMqName(stored))) {
             throw new RefusedException(
                     Reason.INVALID_TOPIC_NAME,
                     "topic '%s' collides with '%s': both would be stored as '%s'"
-                            .formatted(name, spelled(stored), stored));
+                            .formatted(name, rocketMqName(stored), stored));
         }
         return stored;
     }
@@ -101,7 +101,7 @@ public final class Names {
      * Returns the RocketMQ name of a Mortise topic, or null if that name would be too long or is
      * taken by an alias or reserved.
      */
-    public @Nullable String spelled(String topic) {
+    public @Nullable String rocketMqName(String topic) {
         String alias = aliasesByTopic.get(topic);
         if (alias != null) {
             return alias;

@@ -50,13 +50,13 @@ public final class Poll {
     final List<Long> tags = new ArrayList<>();
 
     boolean ordered;
-    long invisibleMillis = Holder.MAX_HELD_MILLIS;
+    long invisibleMillis = LeaseRenewer.MAX_HELD_MILLIS;
     long popMillis;
-    @Nullable Holder holder;
+    @Nullable LeaseRenewer holder;
     String attemptId = "";
 
     /** The consumer at which this poll is waiting. */
-    @Nullable Taker taker;
+    @Nullable PopConsumer taker;
 
     private final int batchSize;
     private final Answer answer;
@@ -89,7 +89,7 @@ public final class Poll {
      * @param id the attempt id, which repeats that of the previous poll if the client missed its
      *     response; may be empty
      */
-    public Poll heldBy(Holder client, String id) {
+    public Poll heldBy(LeaseRenewer client, String id) {
         holder = client;
         attemptId = id;
         return this;

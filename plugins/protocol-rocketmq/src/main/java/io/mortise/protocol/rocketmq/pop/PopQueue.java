@@ -35,12 +35,12 @@ final class PopQueue {
     private final TopicQueue kernel;
 
     /** The messages whose leases are renewed for push consumers. Guarded by this object. */
-    private final Map<Place, Holder.Held> held = new HashMap<>();
+    private final Map<Place, LeaseRenewer.Held> held = new HashMap<>();
 
     /** The consumers that unordered polls share, one for each event loop. */
-    private final Map<EventExecutor, Taker> shared = new ConcurrentHashMap<>();
+    private final Map<EventExecutor, PopConsumer> shared = new ConcurrentHashMap<>();
 
-    private final Set<Taker> takers = ConcurrentHashMap.newKeySet();
+    private final Set<PopConsumer> takers = ConcurrentHashMap.newKeySet();
 
     private final Set<Registration> charges = ConcurrentHashMap.newKeySet();
     private final DeadLetterMover deadLetters;
@@ -87,7 +87,7 @@ final class PopQueue {
         if (poll.holder != null) {
             poll.holder.asks(this, poll.attemptId);
         }
-        Taker taker =
+        PopConsumer taker =
                 ordered
                         ? newTaker(poll.loop, true)
                         : shared.computeIfAbsent(poll.loop, loop -> newTaker(loop, false));
@@ -111,13 +111,13 @@ final class PopQueue {
         return wanted.orderedByKey();
     }
 
-    private Taker newTaker(EventExecutor loop, boolean singlePoll) {
-        var taker = new Taker(this, loop, singlePoll);
+    private PopConsumer newTaker(EventExecutor loop, boolean singlePoll) {
+        var taker = new PopConsumer(this, loop, singlePoll);
         takers.add(taker);
         return taker;
     }
 
-    void retired(Taker taker) {
+    void retired(PopConsumer taker) {
         takers.remove(taker);
     }
 
@@ -158,8 +158,8 @@ final class PopQueue {
         kernel.endLease(receipt.lease(), QueueLease.Outcome.UNDELIVERED, Runnable::run);
     }
 
-    synchronized void hold(Holder.Held message) {
-        Holder.Held earlier = held.put(place(message.receipt()), message);
+    synchronized void hold(LeaseRenewer.Held message) {
+        LeaseRenewer.Held earlier = held.put(place(message.receipt()), message);
         if (earlier != null && !earlier.equals(message)) {
             earlier.holder().drop(earlier);
         }
@@ -169,12 +169,12 @@ final class PopQueue {
      * Renews a lease. The lock prevents the renewal from overwriting an invisible time that the
      * client has set.
      */
-    synchronized void renew(Holder.Held message) {
+    synchronized void renew(LeaseRenewer.Held message) {
         Receipt receipt = message.receipt();
-        if (gone() || nowMillis() - receipt.popMillis() >= Holder.MAX_HELD_MILLIS) {
+        if (gone() || nowMillis() - receipt.popMillis() >= LeaseRenewer.MAX_HELD_MILLIS) {
             stopRenewing(receipt);
         } else if (message.equals(held.get(place(receipt)))) {
-            kernel.renewLease(receipt.lease(), Holder.LEASE_MILLIS, Runnable::run);
+            kernel.renewLease(receipt.lease(), LeaseRenewer.LEASE_MILLIS, Runnable::run);
         }
     }
 
@@ -183,7 +183,7 @@ final class PopQueue {
      *
      * @param attempted whether the delivery counts as an attempt
      */
-    void release(Holder.Held message, boolean attempted) {
+    void release(LeaseRenewer.Held message, boolean attempted) {
         if (!stopRenewing(message.receipt()) || stopping) {
             return;
         }
@@ -196,7 +196,7 @@ final class PopQueue {
 
     /** Returns true if the receipt's lease was being renewed. */
     private synchronized boolean stopRenewing(Receipt receipt) {
-        Holder.Held message = held.get(place(receipt));
+        LeaseRenewer.Held message = held.get(place(receipt));
         if (message == null || receipt.popMillis() < message.receipt().popMillis()) {
             return false;
         }

@@ -84,7 +84,7 @@ public final class PopQueues implements Registration {
      */
     public void poll(GroupId group, Topic topic, boolean earliest, Poll poll) {
         if (closed) {
-            poll.complete(Taker.STOPPING);
+            poll.complete(PopConsumer.STOPPING);
             return;
         }
         QueueOptions options = options(group);
@@ -250,7 +250,7 @@ public final class PopQueues implements Registration {
         var key = new Key(group, topic.id());
         PopQueue queue = opened(open.get(key));
         if (closed) {
-            return CompletableFuture.failedFuture(Taker.STOPPING.asException());
+            return CompletableFuture.failedFuture(PopConsumer.STOPPING.asException());
         } else if (queue != null && !queue.gone()) {
             return action.apply(queue);
         } else if (kernel.ready() && kernel.find(group.tenant(), key.queueName()) == null) {

@@ -181,7 +181,7 @@ public final class Clients {
     private void changed(GroupId group) {
         if (services.groups().settings(group).notifyConsumerIdsChangedEnable()) {
             for (RemotingConnection each : consumers.of(group).keySet()) {
-                each.tell(
+                each.sendOneWay(
                         RequestCode.NOTIFY_CONSUMER_IDS_CHANGED,
                         new byte[0],
                         "consumerGroup",

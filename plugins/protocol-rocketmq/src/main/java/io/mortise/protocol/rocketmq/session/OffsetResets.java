@@ -35,7 +35,7 @@ public final class OffsetResets {
 
     private final GroupOffsets offsets;
     private final PopQueues pop;
-    private final Map<Key, Reset> untold = new ConcurrentHashMap<>();
+    private final Map<Key, Reset> pendingReset = new ConcurrentHashMap<>();
 
     public OffsetResets(GroupOffsets offsets, PopQueues pop) {
         this.pop = pop;
@@ -56,7 +56,7 @@ public final class OffsetResets {
                         .filter(Member::broadcasting)
                         .map(Member::connection)
                         .collect(Collectors.toCollection(HashSet::new));
-        untold.compute(
+        pendingReset.compute(
                 new Key(group, topic.id(), partition),
                 (_, _) -> members.isEmpty() ? null : new Reset(offset, broadcasting));
         return pop.seek(group, topic, partition, offset);
@@ -65,7 +65,7 @@ public final class OffsetResets {
     /** Applies a consumer's commit, unless a reset is pending for the queue. */
     public synchronized void commit(GroupId group, Topic topic, int partition, long offset) {
         offsets.admit(group, topic);
-        Reset reset = untold(group, topic, partition);
+        Reset reset = pendingReset(group, topic, partition);
         if (reset == null || !holds(group, topic, partition, reset)) {
             offsets.commit(group, topic, partition, offset);
         }
@@ -76,11 +76,11 @@ public final class OffsetResets {
      * delivered, or returns -1 if there is none.
      */
     public long take(GroupId group, Topic topic, int partition, RemotingConnection connection) {
-        if (untold(group, topic, partition) == null) {
+        if (pendingReset(group, topic, partition) == null) {
             return -1;
         }
         synchronized (this) {
-            Reset reset = untold(group, topic, partition);
+            Reset reset = pendingReset(group, topic, partition);
             if (reset == null) {
                 return -1;
             }
@@ -88,14 +88,14 @@ public final class OffsetResets {
                     reset.broadcasting().isEmpty() || reset.broadcasting().remove(connection);
             reset.broadcasting().removeIf(it -> !it.connection().channel().isActive());
             if (reset.broadcasting().isEmpty()) {
-                untold.remove(new Key(group, topic.id(), partition));
+                pendingReset.remove(new Key(group, topic.id(), partition));
             }
             return meant && holds(group, topic, partition, reset) ? reset.offset() : -1;
         }
     }
 
-    private @Nullable Reset untold(GroupId group, Topic topic, int partition) {
-        return untold.isEmpty() ? null : untold.get(new Key(group, topic.id(), partition));
+    private @Nullable Reset pendingReset(GroupId group, Topic topic, int partition) {
+        return pendingReset.isEmpty() ? null : pendingReset.get(new Key(group, topic.id(), partition));
     }
 
     /**

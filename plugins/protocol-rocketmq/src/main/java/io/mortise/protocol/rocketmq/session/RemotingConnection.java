@@ -80,7 +80,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     private final Services services;
     private final Clients clients;
     private final Handler handler;
-    private final Login login;
+    private final RemotingAuthenticator login;
     private final Sender sender;
     private final QueueReaders readers;
     private final InetSocketAddress storeHost;
@@ -111,7 +111,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         this.handler = handler;
         this.memory = new FrameReservation(services.broker().memory(), loop(), this);
         this.assembler = new FrameAssembler(memory);
-        this.login = new Login(services.broker().security(), connection);
+        this.login = new RemotingAuthenticator(services.broker().security(), connection);
         this.sender = new Sender(services, loop(), this::resume);
         this.storeHost = storeHost(endpoint(), (InetSocketAddress) channel.localAddress());
         this.readers = new QueueReaders(services, loop(), storeHost);
@@ -389,7 +389,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
      * Sends a one-way request to the client. A request with a body is dropped while the connection
      * is not writable. Thread-safe.
      */
-    public void tell(int code, byte[] body, @Nullable Object... fields) {
+    public void sendOneWay(int code, byte[] body, @Nullable Object... fields) {
         execute(
                 () -> {
                     if (body.length == 0 ? !ending : takesMessages()) {

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.rocketmq.codec.Command;
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.Json;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
 import io.mortise.protocol.rocketmq.codec.MalformedException;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
@@ -101,9 +101,9 @@ public final class Request {
         answer(ResponseCode.SUCCESS, null, Unpooled.EMPTY_BUFFER, fields);
     }
 
-    /** Sends a success response whose body is encoded by {@link Json}. */
+    /** Sends a success response whose body is encoded by {@link JsonWriter}. */
     public void replyJson(Object body) {
-        replyBytes(Json.text(body).getBytes(UTF_8));
+        replyBytes(JsonWriter.text(body).getBytes(UTF_8));
     }
 
     public void replyBytes(byte[] body) {

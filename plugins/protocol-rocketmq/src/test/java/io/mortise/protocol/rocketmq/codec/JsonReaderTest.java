@@ -41,7 +41,7 @@ class JsonReaderTest {
                                 : NUMBERS[random.nextInt(NUMBERS.length)]);
             }
 
-            Fields read = JsonReader.object(Json.text(members).getBytes(UTF_8));
+            Fields read = JsonReader.object(JsonWriter.text(members).getBytes(UTF_8));
 
             assertThat(read.values()).isEqualTo(members);
         }

@@ -31,7 +31,7 @@ class NamesTest {
                 .forEach(
                         (spelled, stored) -> {
                             assertThat(names.stored(spelled)).isEqualTo(stored);
-                            assertThat(names.spelled(stored)).isEqualTo(spelled);
+                            assertThat(names.rocketMqName(stored)).isEqualTo(spelled);
                         });
         for (String second : List.of("com%example%bills", "a%-%b", "rocketmq%dlq%g")) {
             assertThatThrownBy(() -> names.stored(second)).hasMessageContaining("collides with");
@@ -40,9 +40,9 @@ class NamesTest {
 
     @Test
     void someTopicsHaveNone() {
-        assertThat(names.spelled("bills")).isNull();
-        assertThat(names.spelled(".DLQ.g")).isNull();
-        assertThat(names.spelled("x".repeat(128))).isNull();
+        assertThat(names.rocketMqName("bills")).isNull();
+        assertThat(names.rocketMqName(".DLQ.g")).isNull();
+        assertThat(names.rocketMqName("x".repeat(128))).isNull();
     }
 
     @Test

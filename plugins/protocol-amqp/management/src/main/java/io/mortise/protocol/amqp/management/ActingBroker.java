@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** A view of the broker for one {@link InnerClient} whose user is already authenticated. */
+/** A view of the broker for one {@link InProcessClient} whose user is already authenticated. */
 record ActingBroker(Broker broker, Principal principal) implements Broker, Security {
     @Override
     public Security security() {

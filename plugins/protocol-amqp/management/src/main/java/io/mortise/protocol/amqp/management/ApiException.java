@@ -44,6 +44,6 @@ final class ApiException extends RuntimeException {
     }
 
     Answer answer() {
-        return new Answer(status, Json.object("error", error, "reason", getMessage()));
+        return new Answer(status, ManagementJson.object("error", error, "reason", getMessage()));
     }
 }

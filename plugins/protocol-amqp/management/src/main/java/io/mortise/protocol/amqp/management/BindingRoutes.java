@@ -126,7 +126,7 @@ final class BindingRoutes {
     }
 
     private static Map<String, @Nullable Object> row(Binding binding, TenantId tenant) {
-        return Json.object(
+        return ManagementJson.object(
                 "source", binding.source(),
                 "vhost", VirtualHosts.name(tenant),
                 "destination", binding.destination(),
@@ -182,7 +182,7 @@ final class BindingRoutes {
                         call.variable("destination"),
                         routingKey == null ? "" : routingKey,
                         Tables.of(body.object("arguments")));
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(binding(binding));
         }
         String key = URLEncoder.encode(key(binding), StandardCharsets.UTF_8);
@@ -213,7 +213,7 @@ final class BindingRoutes {
                                 it.routingKey(),
                                 false,
                                 it.arguments());
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(request);
         }
         return Answer.NO_CONTENT;

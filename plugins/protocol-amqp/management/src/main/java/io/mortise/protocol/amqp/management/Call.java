@@ -50,7 +50,7 @@ record Call(
         if (content.length == 0) {
             return new Fields(Map.of());
         }
-        return Fields.of(Json.read(content));
+        return Fields.of(ManagementJson.read(content));
     }
 
     /** Refuses the request if the caller does not have the tag. */

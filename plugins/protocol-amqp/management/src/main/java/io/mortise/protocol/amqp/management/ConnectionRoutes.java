@@ -107,7 +107,7 @@ final class ConnectionRoutes {
     }
 
     private Map<String, @Nullable Object> about(ClientConnection it) {
-        return Json.object(
+        return ManagementJson.object(
                 "name", it.name(),
                 "user", it.userName(),
                 "user_who_performed_action", it.userName(),
@@ -141,7 +141,7 @@ final class ConnectionRoutes {
                 gather(
                         call,
                         (it, rows) -> {
-                            rows.add(Json.object("name", it.name()));
+                            rows.add(ManagementJson.object("name", it.name()));
                             it.close(why, null);
                         });
         if (closed.isEmpty() && call.has("name")) {
@@ -175,7 +175,7 @@ final class ConnectionRoutes {
         Transaction transaction = channel.transaction();
         Map<String, Long> stats = MessageStats.incoming(channel.flow()::of);
         stats.putAll(MessageStats.outgoing(channel.flow()::of));
-        return Json.object(
+        return ManagementJson.object(
                 "name", name(channel),
                 "number", channel.number(),
                 "user", connection.userName(),
@@ -194,7 +194,7 @@ final class ConnectionRoutes {
                 "global_prefetch_count", channel.channelPrefetch(),
                 "message_stats", rates.add(channel, new LinkedHashMap<>(), stats),
                 "connection_details",
-                        Json.object(
+                        ManagementJson.object(
                                 "name", connection.name(),
                                 "peer_host", connection.remote().getHostString(),
                                 "peer_port", connection.remote().getPort()));

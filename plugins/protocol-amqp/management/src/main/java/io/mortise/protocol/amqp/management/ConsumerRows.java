@@ -32,7 +32,7 @@ final class ConsumerRows {
     private Map<String, @Nullable Object> row(ClientChannel channel, ChannelConsumer consumer) {
         ClientConnection connection = channel.connection();
         boolean active = consumer.consumer().active();
-        return Json.object(
+        return ManagementJson.object(
                 "consumer_tag", consumer.tag(),
                 "ack_required", consumer.settles(),
                 "active", active,
@@ -41,9 +41,9 @@ final class ConsumerRows {
                 "prefetch_count", consumer.terms().prefetch(),
                 "arguments", Tables.json(consumer.terms().arguments()),
                 "consumer_timeout", Math.max(0, timeoutMillis(connection, consumer)),
-                "queue", Json.object("name", consumer.queue(), "vhost", connection.virtualHost()),
+                "queue", ManagementJson.object("name", consumer.queue(), "vhost", connection.virtualHost()),
                 "channel_details",
-                        Json.object(
+                        ManagementJson.object(
                                 "connection_name", connection.name(),
                                 "name", ConnectionRoutes.name(channel),
                                 "node", inside.nodeName(),
@@ -67,7 +67,7 @@ final class ConsumerRows {
     /** Adds the consumer details to a queue's row. Blocks. */
     void addTo(Map<String, @Nullable Object> queue) {
         Map<String, @Nullable Object> name =
-                Json.object("name", queue.get("name"), "vhost", queue.get("vhost"));
+                ManagementJson.object("name", queue.get("name"), "vhost", queue.get("vhost"));
         List<Map<String, @Nullable Object>> consumers = clients.gather(this::add);
         consumers.removeIf(row -> !name.equals(row.get("queue")));
         queue.put("consumer_details", consumers);

@@ -63,7 +63,7 @@ final class DefinitionImport {
         if (new String(json, ISO_8859_1).isBlank()) {
             throw ApiException.badRequest("the definitions are empty");
         }
-        return Fields.of(Json.read(json));
+        return Fields.of(ManagementJson.read(json));
     }
 
     Object host(Call call) {

@@ -8,7 +8,7 @@ import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
-import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.TenantId;
 
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ final class DefinitionRoutes {
     }
 
     private static Map<String, @Nullable Object> head() {
-        return Json.object(
+        return ManagementJson.object(
                 "rabbit_version",
                 ManagementContext.RABBITMQ,
                 "rabbitmq_version",
@@ -98,10 +98,10 @@ final class DefinitionRoutes {
             PolicyRoutes.all(hosts, tenant, Kind.OPERATOR_POLICY)
                     .forEach(policy -> parameters.add(parameter(policy)));
             Map<String, Integer> limits =
-                    inside.usage().limits().of(Whose.VIRTUAL_HOST, VirtualHosts.name(tenant));
+                    inside.usage().limits().of(Subject.VIRTUAL_HOST, VirtualHosts.name(tenant));
             if (!limits.isEmpty()) {
                 parameters.add(
-                        Json.object(
+                        ManagementJson.object(
                                 "component",
                                 DefinitionImport.LIMITS,
                                 "vhost",
@@ -127,7 +127,7 @@ final class DefinitionRoutes {
                 }
             }
         }
-        return Json.object(
+        return ManagementJson.object(
                 "parameters", parameters,
                 "policies", policies,
                 "queues", queues,
@@ -138,7 +138,7 @@ final class DefinitionRoutes {
     /** Converts an operator policy to a parameter, as which definitions store it. */
     private static Object parameter(Map<String, @Nullable Object> policy) {
         Map<String, @Nullable Object> value = new LinkedHashMap<>(policy);
-        return Json.object(
+        return ManagementJson.object(
                 "component",
                 DefinitionImport.OPERATOR_POLICY,
                 "vhost",
@@ -156,7 +156,7 @@ final class DefinitionRoutes {
     private static Object queue(DeclaredQueue it, @Nullable String host) {
         return in(
                 host,
-                Json.object(
+                ManagementJson.object(
                         "name", it.name(),
                         "durable", true,
                         "auto_delete", it.autoDelete(),
@@ -166,7 +166,7 @@ final class DefinitionRoutes {
     private static Object exchange(Exchange it, @Nullable String host) {
         return in(
                 host,
-                Json.object(
+                ManagementJson.object(
                         "name", it.name(),
                         "type", it.type().wireName(),
                         "durable", true,
@@ -178,7 +178,7 @@ final class DefinitionRoutes {
     private static Object binding(Binding it, @Nullable String host) {
         return in(
                 host,
-                Json.object(
+                ManagementJson.object(
                         "source", it.source(),
                         "destination", it.destination(),
                         "destination_type", it.toQueue() ? "queue" : "exchange",

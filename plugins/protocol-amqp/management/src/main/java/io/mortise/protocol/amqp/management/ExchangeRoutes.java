@@ -62,7 +62,7 @@ final class ExchangeRoutes {
     }
 
     static Map<String, @Nullable Object> row(Exchange exchange, TenantId tenant) {
-        return Json.object(
+        return ManagementJson.object(
                 "name", exchange.name(),
                 "vhost", VirtualHosts.name(tenant),
                 "type", exchange.type().wireName(),
@@ -92,7 +92,7 @@ final class ExchangeRoutes {
         Principal actor = call.actor(hosts);
         String name = name(call, "name");
         boolean there = find(hosts.of(actor.tenant()), name) != null;
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(declaration(name, call.body()));
         }
         return Answer.put(!there);
@@ -119,7 +119,7 @@ final class ExchangeRoutes {
         if (find(hosts.of(actor.tenant()), name) == null) {
             throw ApiException.notFound();
         }
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(new ExchangeDelete(0, name, call.flag("if-unused"), false));
         }
         return Answer.NO_CONTENT;

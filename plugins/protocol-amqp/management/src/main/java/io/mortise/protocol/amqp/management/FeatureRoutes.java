@@ -41,7 +41,7 @@ final class FeatureRoutes {
         return FLAGS.entrySet().stream()
                 .map(
                         it ->
-                                Json.object(
+                                ManagementJson.object(
                                         "name", it.getKey(),
                                         "desc", it.getValue(),
                                         "doc_url", "",

@@ -30,7 +30,7 @@ final class GlobalParameterRoutes {
         routes.add("GET", "/global-parameters/{name}", it::show);
         routes.add("PUT", "/global-parameters/{name}", it::put);
         routes.add("DELETE", "/global-parameters/{name}", it::delete);
-        routes.add("GET", "/cluster-name", _ -> Json.object("name", it.parameters.clusterName()));
+        routes.add("GET", "/cluster-name", _ -> ManagementJson.object("name", it.parameters.clusterName()));
         routes.add("PUT", "/cluster-name", it::rename);
     }
 
@@ -56,7 +56,7 @@ final class GlobalParameterRoutes {
     }
 
     private static Map<String, @Nullable Object> row(String name, FieldTable table) {
-        Map<String, @Nullable Object> row = Json.object("name", name);
+        Map<String, @Nullable Object> row = ManagementJson.object("name", name);
         row.putAll(Tables.json(table));
         return row;
     }
@@ -73,7 +73,7 @@ final class GlobalParameterRoutes {
     }
 
     private static FieldTable table(@Nullable Object value) {
-        return Tables.of(Json.object(GlobalParameters.VALUE, value));
+        return Tables.of(ManagementJson.object(GlobalParameters.VALUE, value));
     }
 
     private Object list(Call call) {

@@ -50,7 +50,7 @@ final class Guest {
     }
 
     /** Creates the guest user if there are no users and no rules. Blocks until it is stored. */
-    void settle() {
+    void createIfUnsecured() {
         boolean open =
                 access.users().isEmpty()
                         && hosts.all().stream().allMatch(it -> access.rules(it).isEmpty());
@@ -75,7 +75,7 @@ final class Guest {
                 NAME);
     }
 
-    /** Revokes the permissions that {@link #settle} granted to clients without credentials. */
+    /** Revokes the permissions that {@link #createIfUnsecured} granted to clients without credentials. */
     void forget() {
         access.change(withoutCredentials(), List.of()).toCompletableFuture().join();
     }

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
  * the reason.
  */
 final class HealthRoutes {
-    private static final Answer OK = Answer.ok(Json.object("status", "ok"));
+    private static final Answer OK = Answer.ok(ManagementJson.object("status", "ok"));
 
     private static final Answer SINGLE =
-            Answer.ok(Json.object("status", "ok", "reason", "single node cluster"));
+            Answer.ok(ManagementJson.object("status", "ok", "reason", "single node cluster"));
 
     /** Maps the protocol names of RabbitMQ's check to listener names. */
     private static final Map<String, String> LISTENERS =
@@ -64,7 +64,7 @@ final class HealthRoutes {
     }
 
     private static Answer failed(String reason, String what, Object value) {
-        return new Answer(503, Json.object("status", "failed", "reason", reason, what, value));
+        return new Answer(503, ManagementJson.object("status", "failed", "reason", reason, what, value));
     }
 
     /** Checks for the only kind of alarm: a log directory that is offline or nearly full. */
@@ -78,7 +78,7 @@ final class HealthRoutes {
     }
 
     private Object alarm(LogDirectory directory) {
-        return Json.object(
+        return ManagementJson.object(
                 "node", inside.nodeName(),
                 "resource", "disk",
                 "reason", inside.alarm(directory));
@@ -95,7 +95,7 @@ final class HealthRoutes {
         }
         int wanted = Integer.parseInt(port);
         if (ports.contains(wanted)) {
-            return Json.object("status", "ok", "port", wanted);
+            return ManagementJson.object("status", "ok", "port", wanted);
         }
         return failed("No active listener", "missing", wanted);
     }
@@ -106,12 +106,12 @@ final class HealthRoutes {
         Set<String> open = openProtocols();
         for (String protocol : wanted.split(",")) {
             if (open.contains(LISTENERS.getOrDefault(protocol, protocol))) {
-                return Json.object("status", "ok", "protocol", protocol);
+                return ManagementJson.object("status", "ok", "protocol", protocol);
             }
         }
         return new Answer(
                 503,
-                Json.object(
+                ManagementJson.object(
                         "status",
                         "failed",
                         "reason",
@@ -127,7 +127,7 @@ final class HealthRoutes {
                 ? OK
                 : new Answer(
                         503,
-                        Json.object("status", "failed", "reason", "the AMQP listener is not open"));
+                        ManagementJson.object("status", "failed", "reason", "the AMQP listener is not open"));
     }
 
     private Set<String> openProtocols() {

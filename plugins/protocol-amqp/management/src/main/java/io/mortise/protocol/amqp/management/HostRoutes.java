@@ -13,7 +13,7 @@ import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.management.Permissions.Permission;
 import io.mortise.protocol.amqp.routing.Exchange;
-import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 
@@ -71,11 +71,11 @@ final class HostRoutes {
     static Map<String, @Nullable Object> about(VirtualHosts hosts, TenantId tenant) {
         HostMetadata said = hosts.metadata(tenant);
         Map<String, @Nullable Object> metadata =
-                Json.object("description", said.description(), "tags", said.tags());
+                ManagementJson.object("description", said.description(), "tags", said.tags());
         if (said.defaultQueueType() != null) {
             metadata.put("default_queue_type", said.defaultQueueType());
         }
-        Map<String, @Nullable Object> about = Json.object("name", VirtualHosts.name(tenant));
+        Map<String, @Nullable Object> about = ManagementJson.object("name", VirtualHosts.name(tenant));
         about.putAll(metadata);
         about.put("metadata", metadata);
         return about;
@@ -183,7 +183,7 @@ final class HostRoutes {
             }
         }
         String name = VirtualHosts.name(tenant);
-        LimitRoutes.clear(inside.usage().limits(), Whose.VIRTUAL_HOST, name);
+        LimitRoutes.clear(inside.usage().limits(), Subject.VIRTUAL_HOST, name);
         for (Topic topic : inside.broker().topics().all(tenant)) {
             if (!topic.internal()) {
                 await(inside.broker().topics().delete(topic.id()));

@@ -26,7 +26,7 @@ public final class HttpListener implements AutoCloseable {
     private final Responder responder;
     private final ChannelGroup connections =
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
-    private final Turns turns = new Turns();
+    private final RequestPermits turns = new RequestPermits();
     private final UnsentResponses unsent;
     private final Registration listener;
 

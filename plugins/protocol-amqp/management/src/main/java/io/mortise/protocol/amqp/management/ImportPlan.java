@@ -13,7 +13,7 @@ import io.mortise.protocol.amqp.management.Permissions.Permission;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.session.Limits;
 import io.mortise.protocol.amqp.session.Limits.What;
-import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
 
@@ -157,7 +157,7 @@ final class ImportPlan {
                         ImportedHost host = host(it);
                         int most = limit(value, What.QUEUES.wireName());
                         mostQueues.put(host.tenant(), most);
-                        limits.add(limits(Whose.VIRTUAL_HOST, host.name(), value.all()));
+                        limits.add(limits(Subject.VIRTUAL_HOST, host.name(), value.all()));
                     } else {
                         throw ApiException.badRequest("component " + component + " not found");
                     }
@@ -214,7 +214,7 @@ final class ImportPlan {
         int most =
                 told != null
                         ? told
-                        : limits.of(Whose.VIRTUAL_HOST, host.name())
+                        : limits.of(Subject.VIRTUAL_HOST, host.name())
                                 .getOrDefault(What.QUEUES.wireName(), -1);
         if (most >= 0 && host.queues() > most) {
             throw ApiException.badRequest(
@@ -229,12 +229,12 @@ final class ImportPlan {
         }
         Principal unrestricted =
                 Principal.ofBroker(host.tenant()); // the API has authorized the caller
-        try (InnerClient client = inside.connect(caller, unrestricted)) {
+        try (InProcessClient client = inside.connect(caller, unrestricted)) {
             host.declarations().forEach(it -> about(it.what(), () -> client.call(it.method())));
         }
     }
 
-    private Runnable limits(Whose whose, String name, Map<String, @Nullable Object> values) {
+    private Runnable limits(Subject whose, String name, Map<String, @Nullable Object> values) {
         Fields fields = new Fields(values);
         Map<What, Integer> limits = new HashMap<>();
         for (String what : values.keySet()) {
@@ -267,7 +267,7 @@ final class ImportPlan {
                 it -> {
                     String name = it.text("name");
                     then("user '" + name + "'", users.change(name, it, withGuest));
-                    steps.add(limits(Whose.USER, name, it.object("limits")));
+                    steps.add(limits(Subject.USER, name, it.object("limits")));
                 });
     }
 

@@ -109,8 +109,8 @@ final class ImportedHost {
     void queue(String what, String name, Fields fields) {
         if (isNew("queue", name, hasQueue(name))) {
             var method = QueueRoutes.declaration(name, fields);
-            DeclaredQueue.Wanted wanted =
-                    new DeclaredQueue.Wanted(
+            DeclaredQueue.Request wanted =
+                    new DeclaredQueue.Request(
                             name, method.durable(), method.autoDelete(), null, method.arguments());
             Declarations.checkNew(wanted.typed(metadata), name());
             addQueue(name);

@@ -5,7 +5,7 @@ package io.mortise.protocol.amqp.management;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.session.Limits;
 import io.mortise.protocol.amqp.session.Limits.What;
-import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.UserStore;
 import io.mortise.spi.security.UserStore.StoredUser;
@@ -48,7 +48,7 @@ final class LimitRoutes {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (TenantId tenant : call.hosts(hosts)) {
             String name = VirtualHosts.name(tenant);
-            add(rows, "vhost", name, limits.of(Whose.VIRTUAL_HOST, name));
+            add(rows, "vhost", name, limits.of(Subject.VIRTUAL_HOST, name));
         }
         return Listing.of(call.query(), rows);
     }
@@ -59,14 +59,14 @@ final class LimitRoutes {
             String name,
             Map<String, Integer> values) {
         if (!values.isEmpty()) {
-            rows.add(Json.object(kind, name, "value", values));
+            rows.add(ManagementJson.object(kind, name, "value", values));
         }
     }
 
     private Object limitHost(Call call) {
         call.need(Tag.ADMINISTRATOR);
         String host = VirtualHosts.name(call.seenHost(hosts));
-        set(limits, Whose.VIRTUAL_HOST, host, call.variable("name"), value(call));
+        set(limits, Subject.VIRTUAL_HOST, host, call.variable("name"), value(call));
         return Answer.NO_CONTENT;
     }
 
@@ -75,7 +75,7 @@ final class LimitRoutes {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (StoredUser user : users.all(TenantId.DEFAULT)) {
             if (!call.has("user") || call.variable("user").equals(user.name())) {
-                add(rows, "user", user.name(), limits.of(Whose.USER, user.name()));
+                add(rows, "user", user.name(), limits.of(Subject.USER, user.name()));
             }
         }
         return Listing.of(call.query(), rows);
@@ -87,7 +87,7 @@ final class LimitRoutes {
         if (users.find(TenantId.DEFAULT, user) == null) {
             throw ApiException.notFound();
         }
-        set(limits, Whose.USER, user, call.variable("name"), value(call));
+        set(limits, Subject.USER, user, call.variable("name"), value(call));
         return Answer.NO_CONTENT;
     }
 
@@ -102,13 +102,13 @@ final class LimitRoutes {
     }
 
     /** Sets a limit, or removes it if the value is negative. Blocks until the change is stored. */
-    static void set(Limits limits, Whose whose, String name, String wireName, int value) {
+    static void set(Limits limits, Subject whose, String name, String wireName, int value) {
         limits.set(whose, find(whose, wireName), name, value).toCompletableFuture().join();
     }
 
     /** Returns the kind of limit with the given RabbitMQ name. */
-    static What find(Whose whose, String wireName) {
-        for (What what : whose == Whose.USER ? OF_USERS : OF_HOSTS) {
+    static What find(Subject whose, String wireName) {
+        for (What what : whose == Subject.USER ? OF_USERS : OF_HOSTS) {
             if (what.wireName().equals(wireName)) {
                 return what;
             }
@@ -117,7 +117,7 @@ final class LimitRoutes {
     }
 
     /** Removes all individual limits of a virtual host or user. */
-    static void clear(Limits limits, Whose whose, String name) {
+    static void clear(Limits limits, Subject whose, String name) {
         limits.of(whose, name).keySet().forEach(what -> set(limits, whose, name, what, -1));
     }
 }

@@ -75,7 +75,7 @@ final class Listing {
         int from = (number - 1) * size;
         List<?> items =
                 columns(query, sorted.subList(from, Math.min(sorted.size(), from + size)), row);
-        return Json.object(
+        return ManagementJson.object(
                 "filtered_count", sorted.size(),
                 "item_count", items.size(),
                 "items", items,

@@ -93,7 +93,7 @@ public record ManagementContext(
     }
 
     /** Connects an in-process client that acts as the caller's principal in the virtual host. */
-    InnerClient connect(Caller caller, Principal actor) {
+    InProcessClient connect(Caller caller, Principal actor) {
         LoopHandlers handlers =
                 new LoopHandlers(
                         new ConnectionLoop(
@@ -108,7 +108,7 @@ public record ManagementContext(
                         hosts,
                         context.clock(),
                         context.random());
-        return InnerClient.connect(
+        return InProcessClient.connect(
                 handlers,
                 context.scheduler(),
                 settings,

@@ -69,12 +69,12 @@ final class MessageRoutes {
         String exchange = ExchangeRoutes.name(call, "name");
         var method = new BasicPublish(0, exchange, body.text("routing_key"), true, false);
         BasicProperties properties = properties(body.object("properties"));
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
-            InnerClient.Reply reply = client.publish(method, properties, payload);
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
+            InProcessClient.Reply reply = client.publish(method, properties, payload);
             if (!(reply.method() instanceof BasicAck)) {
                 throw ApiException.badRequest("the broker refused the message");
             }
-            return Json.object("routed", !reply.returned());
+            return ManagementJson.object("routed", !reply.returned());
         }
     }
 
@@ -95,10 +95,10 @@ final class MessageRoutes {
         }
         boolean acknowledged = mode.equals("ack_requeue_false");
         List<Object> messages = new ArrayList<>();
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             long bytes = 0;
             while (messages.size() < count && bytes < MAX_GET_BYTES) {
-                InnerClient.Reply reply = client.call(new BasicGet(0, queue, acknowledged));
+                InProcessClient.Reply reply = client.call(new BasicGet(0, queue, acknowledged));
                 if (!(reply.method() instanceof BasicGetOk got)) {
                     break;
                 }
@@ -120,12 +120,12 @@ final class MessageRoutes {
     }
 
     private static Object message(
-            BasicGetOk got, InnerClient.Reply reply, boolean base64, long truncate) {
+            BasicGetOk got, InProcessClient.Reply reply, boolean base64, long truncate) {
         byte[] body = reply.body();
         byte[] shown =
                 truncate >= body.length ? body : Arrays.copyOf(body, (int) Math.max(0, truncate));
         String text = base64 ? null : text(shown);
-        return Json.object(
+        return ManagementJson.object(
                 "payload_bytes", body.length,
                 "redelivered", got.redelivered(),
                 "exchange", got.exchange(),
@@ -147,18 +147,18 @@ final class MessageRoutes {
     /** Runs the aliveness test, which declares a queue, publishes a message and gets it. */
     private Object test(Call call) {
         Principal actor = call.actor(hosts);
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(QueueRoutes.declaration(TEST_QUEUE, new Fields(Map.of())));
             var publish = new BasicPublish(0, "", TEST_QUEUE, false, false);
             byte[] payload = "test_message".getBytes(StandardCharsets.UTF_8);
             client.publish(publish, BasicProperties.NONE, payload);
             if (client.call(new BasicGet(0, TEST_QUEUE, true)).method() instanceof BasicGetOk) {
-                return Json.object("status", "ok");
+                return ManagementJson.object("status", "ok");
             }
         }
         return new Answer(
                 503,
-                Json.object("status", "failed", "reason", "the test message was not received"));
+                ManagementJson.object("status", "failed", "reason", "the test message was not received"));
     }
 
     // Properties, under their AMQP names with underscores

@@ -69,7 +69,7 @@ final class NodeRoutes {
     private Object overview(Call call) {
         List<TenantId> seen = call.hosts(hosts);
         Map<String, @Nullable Object> overview =
-                Json.object(
+                ManagementJson.object(
                         "management_version", ManagementContext.RABBITMQ,
                         "rabbitmq_version", ManagementContext.RABBITMQ,
                         "product_name", "Mortise",
@@ -83,7 +83,7 @@ final class NodeRoutes {
                                 Arrays.stream(ExchangeType.values())
                                         .map(
                                                 it ->
-                                                        Json.object(
+                                                        ManagementJson.object(
                                                                 "name",
                                                                 it.wireName(),
                                                                 "enabled",
@@ -116,7 +116,7 @@ final class NodeRoutes {
         long taken = inside.traffic().of(Event.LOGGED_IN);
         long refused = inside.counters().refusedLogins().value();
         return List.of(
-                Json.object(
+                ManagementJson.object(
                         "protocol",
                         "amqp091",
                         "auth_attempts",
@@ -155,7 +155,7 @@ final class NodeRoutes {
             exchanges += ExchangeRoutes.all(host).size();
             queues += QueueRoutes.all(host).size();
         }
-        return Json.object(
+        return ManagementJson.object(
                 "connections", clients[0],
                 "channels", clients[1],
                 "consumers", clients[2],
@@ -167,7 +167,7 @@ final class NodeRoutes {
         return inside.broker().self().endpoints().stream()
                 .<Object>map(
                         it ->
-                                Json.object(
+                                ManagementJson.object(
                                         "node", inside.nodeName(),
                                         "protocol", protocol(it),
                                         "ip_address", it.host(),
@@ -201,7 +201,7 @@ final class NodeRoutes {
     private Map<String, @Nullable Object> row() {
         long mostFiles = ProcessFigures.mostFiles();
         Map<String, @Nullable Object> row =
-                Json.object(
+                ManagementJson.object(
                         "name", inside.nodeName(),
                         "type", "disc",
                         "running", true,
@@ -228,7 +228,7 @@ final class NodeRoutes {
         row.put(
                 "applications",
                 List.of(
-                        Json.object(
+                        ManagementJson.object(
                                 "name", "mortise",
                                 "description", "Mortise",
                                 "version", ManagementContext.version())));

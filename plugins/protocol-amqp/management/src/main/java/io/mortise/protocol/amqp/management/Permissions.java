@@ -44,7 +44,7 @@ final class Permissions {
     /** The three regular expressions of one user. */
     record Permission(String user, String configure, String write, String read) {
         Map<String, @Nullable Object> json(TenantId tenant) {
-            return Json.object(
+            return ManagementJson.object(
                     "user", user,
                     "vhost", VirtualHosts.name(tenant),
                     "configure", configure,

@@ -51,7 +51,7 @@ final class PolicyRoutes {
     }
 
     private static Map<String, @Nullable Object> row(Policy policy, TenantId tenant) {
-        return Json.object(
+        return ManagementJson.object(
                 "vhost", VirtualHosts.name(tenant),
                 "name", policy.name(),
                 "pattern", policy.pattern(),

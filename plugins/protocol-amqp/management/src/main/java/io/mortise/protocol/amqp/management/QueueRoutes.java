@@ -93,7 +93,7 @@ public final class QueueRoutes {
         Principal actor = call.actor(hosts);
         String name = call.variable("name");
         boolean there = hosts.of(actor.tenant()).queue(name) != null;
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(declaration(name, call.body()));
         }
         return Answer.put(!there);
@@ -116,7 +116,7 @@ public final class QueueRoutes {
     private Object delete(Call call) {
         Principal actor = call.actor(hosts);
         String name = find(actor.tenant(), call.variable("name")).name();
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(
                     new QueueDelete(0, name, call.flag("if-unused"), call.flag("if-empty"), false));
         }
@@ -126,7 +126,7 @@ public final class QueueRoutes {
     private Object purge(Call call) {
         Principal actor = call.actor(hosts);
         String name = find(actor.tenant(), call.variable("name")).name();
-        try (InnerClient client = inside.connect(call.caller(), actor)) {
+        try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(new QueuePurge(0, name, false));
         }
         return Answer.NO_CONTENT;

@@ -47,7 +47,7 @@ final class QueueRows {
         VirtualHost host = inside.hosts().of(tenant);
         QueueType type = queue.flowType();
         Map<String, @Nullable Object> row =
-                Json.object(
+                ManagementJson.object(
                         "name", queue.name(),
                         "vhost", VirtualHosts.name(tenant),
                         "type", type.name().toLowerCase(Locale.ROOT),

@@ -58,7 +58,7 @@ final class Rates {
         int at = 0;
         for (Map.Entry<String, Long> count : counts.entrySet()) {
             json.put(count.getKey(), count.getValue());
-            json.put(count.getKey() + "_details", Json.object("rate", rates[at++]));
+            json.put(count.getKey() + "_details", ManagementJson.object("rate", rates[at++]));
         }
         return json;
     }

@@ -51,14 +51,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     private final Scheduler scheduler;
     private final LoginGate gate;
     private final BodyMemory bodies;
-    private final Turns turns;
+    private final RequestPermits turns;
     private final UnsentResponses unsent;
 
     RequestHandler(
             Scheduler scheduler,
             LoginGate gate,
             BodyMemory bodies,
-            Turns turns,
+            RequestPermits turns,
             UnsentResponses unsent) {
         this.scheduler = scheduler;
         this.gate = gate;
@@ -104,7 +104,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             boolean keepAlive) {
         Request request = verdict.request();
         try (Registration _ = turns.await(request, body.length)) {
-            boolean onlyReads = request.method().equals("GET") || Turns.getsMessages(request);
+            boolean onlyReads = request.method().equals("GET") || RequestPermits.getsMessages(request);
             if (onlyReads && !context.channel().isActive()) {
                 return; // the client gave up while it waited
             }
@@ -138,7 +138,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private FullHttpResponse answer(Request request, Responder.Action action, byte[] body) {
         try {
-            if (Turns.getsMessages(request) && !unsent.hasRoom(EXPECTED_MESSAGES_BYTES)) {
+            if (RequestPermits.getsMessages(request) && !unsent.hasRoom(EXPECTED_MESSAGES_BYTES)) {
                 throw UnsentResponses.NO_ROOM.asException();
             }
             FullHttpResponse response = response(action.answer(body));
@@ -217,7 +217,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static ByteBuf json(@Nullable Object value) {
         ByteBuf buffer = ByteBufAllocator.DEFAULT.compositeDirectBuffer(Integer.MAX_VALUE);
         try {
-            Json.write(value, new ByteBufOutputStream(buffer));
+            ManagementJson.write(value, new ByteBufOutputStream(buffer));
             return buffer.retain();
         } finally {
             buffer.release();

@@ -42,7 +42,7 @@ final class TopicPermissionRoutes {
         return hosts.of(tenant).topicPermissions().all().stream()
                 .map(
                         it ->
-                                Json.object(
+                                ManagementJson.object(
                                         "user", it.user(),
                                         "vhost", VirtualHosts.name(tenant),
                                         "exchange", it.exchange(),

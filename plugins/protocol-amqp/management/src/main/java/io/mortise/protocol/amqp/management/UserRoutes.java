@@ -37,7 +37,7 @@ final class UserRoutes {
     static void add(Routes routes, ManagementContext inside) {
         UserRoutes it = new UserRoutes(inside);
         routes.add("GET", "/whoami", UserRoutes::whoami);
-        routes.add("GET", "/auth", _ -> Json.object("oauth_enabled", false));
+        routes.add("GET", "/auth", _ -> ManagementJson.object("oauth_enabled", false));
         routes.add("GET", "/auth/hash_password/{password}", it::hash);
         routes.add("GET", "/users", it::list);
         routes.add("GET", "/users/without-permissions", it::withoutPermissions);
@@ -54,7 +54,7 @@ final class UserRoutes {
     }
 
     private static Object whoami(Call call) {
-        return Json.object("name", call.caller().name(), "tags", call.caller().tags());
+        return ManagementJson.object("name", call.caller().name(), "tags", call.caller().tags());
     }
 
     /** Hashes a password in the format of {@code password_hash}. */
@@ -67,7 +67,7 @@ final class UserRoutes {
             byte[] hash = digest.digest(call.variable("password").getBytes(StandardCharsets.UTF_8));
             byte[] both = Arrays.copyOf(salt, SALT_BYTES + hash.length);
             System.arraycopy(hash, 0, both, SALT_BYTES, hash.length);
-            return Json.object("ok", Base64.getEncoder().encodeToString(both));
+            return ManagementJson.object("ok", Base64.getEncoder().encodeToString(both));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is not available in this JDK", e);
         }

@@ -4,7 +4,7 @@ package io.mortise.protocol.amqp.management;
 
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.session.Limits;
-import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
@@ -57,12 +57,12 @@ final class Users {
                 StoredCredential.parse(user.credential()).withSigningSecret(null).text();
         String algorithm = credential.substring(0, Math.max(0, credential.indexOf('$')));
         boolean theirs = THEIRS.contains(algorithm);
-        return Json.object(
+        return ManagementJson.object(
                 "name", user.name(),
                 "password_hash", theirs ? credential.substring(algorithm.length() + 1) : credential,
                 "hashing_algorithm", theirs ? algorithm : OURS,
                 "tags", tags(user.name()),
-                "limits", limits.of(Whose.USER, user.name()));
+                "limits", limits.of(Subject.USER, user.name()));
     }
 
     private List<String> tags(String user) {
@@ -97,7 +97,7 @@ final class Users {
         StoredCredential newer = StoredCredential.parse(credential(body));
         return () -> {
             if (withGuest) {
-                guest.settle();
+                guest.createIfUnsecured();
             }
             access.users()
                     .update(
@@ -162,7 +162,7 @@ final class Users {
         for (TenantId tenant : hosts.all()) {
             TopicPermissionRoutes.clear(hosts.of(tenant).topicPermissions(), name);
         }
-        LimitRoutes.clear(limits, Whose.USER, name);
+        LimitRoutes.clear(limits, Subject.USER, name);
         if (name.equals(Guest.NAME)) {
             guest.forget();
         }

@@ -112,7 +112,7 @@ class DeclarationRoutesTest {
         assertThat(api.ask("POST", "/definitions", DEFINITIONS)).isEqualTo(204);
         assertThat(api.ask("POST", "/definitions", DEFINITIONS)).isEqualTo(204);
         Map<?, ?> exported = (Map<?, ?>) api.get("/definitions");
-        Map<?, ?> wanted = (Map<?, ?>) Json.read(DEFINITIONS.getBytes(UTF_8));
+        Map<?, ?> wanted = (Map<?, ?>) ManagementJson.read(DEFINITIONS.getBytes(UTF_8));
         for (String list : List.of("exchanges", "queues", "bindings")) {
             assertThat(exported).extracting(list).isEqualTo(wanted.get(list));
         }

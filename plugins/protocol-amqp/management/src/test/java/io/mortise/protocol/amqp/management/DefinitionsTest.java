@@ -81,7 +81,7 @@ class DefinitionsTest {
     @Test
     void whatIsExportedMakesAnotherBrokerTheSame() {
         api.ask("POST", "/definitions", GOOD);
-        byte[] exported = Json.write(api.get("/definitions"));
+        byte[] exported = ManagementJson.write(api.get("/definitions"));
         TestApi other = new TestApi();
         other.ask("POST", "/definitions", new String(exported, UTF_8));
         assertThat(other.get("/definitions")).isEqualTo(api.get("/definitions"));

@@ -16,7 +16,7 @@ import java.util.Map;
 /** What tools send for RabbitMQ is not always of the type that its documentation says. */
 class FieldsTest {
     private static Fields fields(String json) {
-        return Fields.of(Json.read(json.getBytes(UTF_8)));
+        return Fields.of(ManagementJson.read(json.getBytes(UTF_8)));
     }
 
     private static void refused(String reason, ThrowingCallable call) {

@@ -28,7 +28,7 @@ class ListingTest {
 
     private static Map<String, @Nullable Object> queue(
             String name, @Nullable Integer messages, Map<String, Object> arguments) {
-        return Json.object("name", name, "messages", messages, "arguments", arguments);
+        return ManagementJson.object("name", name, "messages", messages, "arguments", arguments);
     }
 
     private static List<Object> names(Object answer) {
@@ -68,7 +68,7 @@ class ListingTest {
         for (long seed = 0; seed < 100; seed++) {
             Collections.shuffle(values, new Random(seed));
             List<Map<String, @Nullable Object>> rows =
-                    values.stream().map(it -> Json.object("v", it)).toList();
+                    values.stream().map(it -> ManagementJson.object("v", it)).toList();
             orders.add(Listing.of(Map.of("sort", "v"), rows));
         }
         assertThat(orders).hasSize(1);
@@ -80,7 +80,7 @@ class ListingTest {
         assertThat(names(page)).containsExactly("log[1]");
         assertThat(page)
                 .isEqualTo(
-                        Json.object(
+                        ManagementJson.object(
                                 "filtered_count", 4,
                                 "item_count", 1,
                                 "items", page.get("items"),
@@ -137,8 +137,8 @@ class ListingTest {
                 .isEqualTo(Map.of("name", "orders.eu", "arguments", Map.of("x-max-length", 5L)));
         assertThat(names(page(Map.of("page", "1", "columns", "name")))).hasSize(4);
         Map<String, @Nullable Object> deep =
-                Json.object("a", Json.object("b", Json.object("c", 1, "d", 2), "e", null));
+                ManagementJson.object("a", ManagementJson.object("b", ManagementJson.object("c", 1, "d", 2), "e", null));
         assertThat(Listing.columns(Map.of("columns", "a.b.c,a.e"), deep))
-                .isEqualTo(Json.object("a", Json.object("b", Map.of("c", 1), "e", null)));
+                .isEqualTo(ManagementJson.object("a", ManagementJson.object("b", Map.of("c", 1), "e", null)));
     }
 }

@@ -17,11 +17,11 @@ class RatesTest {
     private final Rates rates = new Rates(clock);
 
     private Map<String, @Nullable Object> ask(Object whose, long count) {
-        return rates.add(whose, Json.object(), Map.of("publish", count));
+        return rates.add(whose, ManagementJson.object(), Map.of("publish", count));
     }
 
     private static Map<String, @Nullable Object> told(long count, double rate) {
-        return Json.object("publish", count, "publish_details", Json.object("rate", rate));
+        return ManagementJson.object("publish", count, "publish_details", ManagementJson.object("rate", rate));
     }
 
     @Test

@@ -35,7 +35,7 @@ class MetricsResponderTest {
         VirtualHost host = inside.hosts().of(TenantId.DEFAULT);
         for (String name : List.of("orders", "mail")) {
             host.declare(
-                            new DeclaredQueue.Wanted(name, true, false, null, FieldTable.EMPTY),
+                            new DeclaredQueue.Request(name, true, false, null, FieldTable.EMPTY),
                             Runnable::run)
                     .toCompletableFuture()
                     .join();

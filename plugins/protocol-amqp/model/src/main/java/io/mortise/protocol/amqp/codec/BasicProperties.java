@@ -66,7 +66,7 @@ public final class BasicProperties {
     /**
      * Returns a new array with {@code others} followed by the bytes that {@link #write} appends.
      */
-    public byte[] behind(byte[] others) {
+    public byte[] appendTo(byte[] others) {
         byte[] joined = Arrays.copyOf(others, others.length + bytes.length);
         System.arraycopy(bytes, 0, joined, others.length, bytes.length);
         return joined;

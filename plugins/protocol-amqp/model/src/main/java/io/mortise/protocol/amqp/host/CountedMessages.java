@@ -41,7 +41,7 @@ final class CountedMessages {
         queue.counts(Runnable::run)
                 .whenComplete(
                         (_, _) -> {
-                            CompletableFuture<Void> following = goOn();
+                            CompletableFuture<Void> following = startNext();
                             told.complete(null);
                             if (following != null) {
                                 look(following);
@@ -49,7 +49,7 @@ final class CountedMessages {
                         });
     }
 
-    private synchronized @Nullable CompletableFuture<Void> goOn() {
+    private synchronized @Nullable CompletableFuture<Void> startNext() {
         looking = next;
         next = null;
         return looking;

@@ -50,7 +50,7 @@ final class DeadLetters {
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final VirtualHost host;
-    private final LanePublisher publisher;
+    private final InternalPublisher publisher;
     private final Clock clock;
     private final Scheduler scheduler;
     private final Counter published;
@@ -61,7 +61,7 @@ final class DeadLetters {
 
     DeadLetters(
             VirtualHost host,
-            LanePublisher publisher,
+            InternalPublisher publisher,
             Clock clock,
             Scheduler scheduler,
             Counter published,
@@ -76,7 +76,7 @@ final class DeadLetters {
     }
 
     /** Starts forwarding, if needed, for a queue that is new or whose settings have changed. */
-    void look(DeclaredQueue queue) {
+    void refresh(DeclaredQueue queue) {
         if (queue.settings().deadLetters()
                 != null) { // if not, an existing consumer still drains dead letters
             sources.computeIfAbsent(queue, Letters::new);

@@ -72,7 +72,7 @@ public final class DeclaredQueue {
      *
      * @param owner the connection that owns an exclusive queue, or null
      */
-    public record Wanted(
+    public record Request(
             String name,
             boolean durable,
             boolean autoDelete,
@@ -80,11 +80,11 @@ public final class DeclaredQueue {
             FieldTable arguments) {
 
         /** Returns this declaration with the virtual host's default queue type, if that applies. */
-        public Wanted typed(HostMetadata host) {
+        public Request typed(HostMetadata host) {
             FieldTable typed = host.typed(this);
             return typed.equals(arguments)
                     ? this
-                    : new Wanted(name, durable, autoDelete, owner, typed);
+                    : new Request(name, durable, autoDelete, owner, typed);
         }
 
         QueueSpec spec(TenantId tenant, QueueSettings settings) {
@@ -105,7 +105,7 @@ public final class DeclaredQueue {
     }
 
     /** Wraps a queue that was just declared. */
-    static DeclaredQueue of(Wanted wanted, Queue queue, QueueSettings settings, Clock clock) {
+    static DeclaredQueue of(Request wanted, Queue queue, QueueSettings settings, Clock clock) {
         return new DeclaredQueue(
                 queue, wanted.autoDelete(), wanted.owner(), wanted.arguments(), settings, clock);
     }
@@ -231,7 +231,7 @@ public final class DeclaredQueue {
     }
 
     /** Replaces the effective settings. */
-    void treat(QueueSettings changed) {
+    void updateSettings(QueueSettings changed) {
         settings = changed;
     }
 

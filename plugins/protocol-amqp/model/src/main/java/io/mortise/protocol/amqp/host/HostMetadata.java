@@ -80,7 +80,7 @@ public record HostMetadata(
      * Returns the declaration's arguments, with the default queue type added if they have no type
      * and the queue is durable, not exclusive and not auto-delete. Other queues must be classic.
      */
-    FieldTable typed(DeclaredQueue.Wanted wanted) {
+    FieldTable typed(DeclaredQueue.Request wanted) {
         boolean lasting = wanted.durable() && wanted.owner() == null && !wanted.autoDelete();
         return defaultQueueType == null
                         || !lasting

@@ -36,7 +36,7 @@ final class QueueExpiry implements AutoCloseable {
     }
 
     /** Restarts the timer of a queue that is new or whose settings have changed. */
-    void look(DeclaredQueue queue) {
+    void restartTimer(DeclaredQueue queue) {
         timers.compute(
                 queue,
                 (_, before) -> {

@@ -50,7 +50,7 @@ public record QueueSettings(
     }
 
     /** Returns true if publishing to the queue may create a dead letter immediately. */
-    boolean loses() {
+    boolean mayDeadLetterOnPublish() {
         return deadLetters != null
                 && (options.maxMessages() >= 0
                         || options.maxBytes() >= 0

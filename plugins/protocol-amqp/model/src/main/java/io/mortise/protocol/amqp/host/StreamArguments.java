@@ -57,7 +57,7 @@ public final class StreamArguments {
      * @param queue the queue as named in error texts
      * @throws AmqpException PRECONDITION_FAILED
      */
-    public static void check(DeclaredQueue.Wanted wanted, String queue) {
+    public static void check(DeclaredQueue.Request wanted, String queue) {
         String property =
                 wanted.autoDelete()
                         ? "auto-delete"

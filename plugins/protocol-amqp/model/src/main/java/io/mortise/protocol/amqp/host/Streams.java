@@ -67,7 +67,7 @@ public final class Streams {
     /**
      * Creates the log of a new stream, after deleting any log left by an earlier one of that name.
      */
-    CompletionStage<Void> create(DeclaredQueue.Wanted wanted, Map<String, Object> policies) {
+    CompletionStage<Void> create(DeclaredQueue.Request wanted, Map<String, Object> policies) {
         TopicSpec spec =
                 new TopicSpec(
                         tenant,

@@ -88,7 +88,7 @@ public record Targets(
             if (queue != null && queue.settings().options().overflow() == Overflow.REFUSE) {
                 bounded.add(queue);
             }
-            if (queue != null && queue.settings().loses()) {
+            if (queue != null && queue.settings().mayDeadLetterOnPublish()) {
                 mortal.add(name);
             }
         }

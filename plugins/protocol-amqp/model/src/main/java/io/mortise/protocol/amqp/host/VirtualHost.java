@@ -75,7 +75,7 @@ public final class VirtualHost {
     private final HostLimits limits;
     private final Policies policies;
     private final TopicPermissions topicPermissions;
-    private final QueueKeeper keeper;
+    private final QueueMaintenance keeper;
     private final RoutingTable table = new RoutingTable();
     private final BoundFilters filters;
     private final ConcurrentMap<String, DeclaredQueue> declared = new ConcurrentHashMap<>();
@@ -113,7 +113,7 @@ public final class VirtualHost {
         this.limits = new HostLimits(name, context.broker().memory());
         this.policies = new Policies(tenant, definitions, limits, () -> applied);
         this.topicPermissions = new TopicPermissions(tenant, definitions, context.accessControl());
-        this.keeper = new QueueKeeper(this, tenant, context);
+        this.keeper = new QueueMaintenance(this, tenant, context);
         this.streams = new Streams(tenant, topics, queues);
         SYSTEM_EXCHANGES.forEach(table::add);
     }
@@ -275,12 +275,12 @@ public final class VirtualHost {
     public record Declaration(DeclaredQueue queue, boolean created) {}
 
     /** Returns the declaration with this virtual host's default queue type applied. */
-    public DeclaredQueue.Wanted typed(DeclaredQueue.Wanted wanted) {
+    public DeclaredQueue.Request typed(DeclaredQueue.Request wanted) {
         return wanted.typed(metadata.get());
     }
 
     /** Declares a queue. */
-    public CompletionStage<Declaration> declare(DeclaredQueue.Wanted wanted, Executor executor) {
+    public CompletionStage<Declaration> declare(DeclaredQueue.Request wanted, Executor executor) {
         return serializer.take(
                 "queue/" + wanted.name(),
                 executor,
@@ -311,7 +311,7 @@ public final class VirtualHost {
     }
 
     private CompletionStage<Declaration> register(
-            DeclaredQueue.Wanted wanted,
+            DeclaredQueue.Request wanted,
             QueueSettings settings,
             Queues.Declared made,
             Executor executor) {
@@ -578,7 +578,7 @@ public final class VirtualHost {
                 names.stream().map(declared::get).filter(Objects::nonNull).toList(), executor);
     }
 
-    QueueKeeper keeper() {
+    QueueMaintenance keeper() {
         return keeper;
     }
 

@@ -79,12 +79,12 @@ public final class Deaths {
         all.addFirst(latest);
         FieldTable told = headers.with(ALL, all);
         if (!died) {
-            told = tell(told, FIRST, death);
+            told = addSummaryHeaders(told, FIRST, death);
         }
-        return tell(told, LAST, death);
+        return addSummaryHeaders(told, LAST, death);
     }
 
-    private static FieldTable tell(FieldTable headers, String prefix, Death death) {
+    private static FieldTable addSummaryHeaders(FieldTable headers, String prefix, Death death) {
         return headers.with(prefix + "reason", death.reason)
                 .with(prefix + "queue", death.queue)
                 .with(prefix + "exchange", death.exchange);

@@ -52,7 +52,7 @@ public final class InboundMapping {
      * @param origin as returned by {@link #origin}
      */
     public static List<Header> headers(byte[] origin, BasicProperties properties) {
-        Header own = new Header(HeaderNames.AMQP, properties.behind(origin));
+        Header own = new Header(HeaderNames.AMQP, properties.appendTo(origin));
         boolean more =
                 properties.has(Property.CONTENT_TYPE)
                         || properties.has(Property.REPLY_TO)

@@ -315,7 +315,7 @@ public final class RoutingTable {
             String exchange, String routingKey, List<String> more, BasicProperties properties) {
         lock.readLock().lock();
         try {
-            return new Walk(exchanges, byQueue.keySet(), routingKey, more, properties)
+            return new RouteFinder(exchanges, byQueue.keySet(), routingKey, more, properties)
                     .from(exchange);
         } finally {
             lock.readLock().unlock();

@@ -29,8 +29,8 @@ class BoundFiltersTest {
     private final DeclaredQueue queue = queue(Map.of());
 
     private static DeclaredQueue queue(Map<String, Object> arguments) {
-        DeclaredQueue.Wanted wanted =
-                new DeclaredQueue.Wanted("q", true, false, null, FieldTable.of(arguments));
+        DeclaredQueue.Request wanted =
+                new DeclaredQueue.Request("q", true, false, null, FieldTable.of(arguments));
         QueueSettings settings = QueueSettings.of(wanted.arguments(), Map.of());
         MemoryQueue memory = new MemoryQueue(wanted.spec(TENANT, settings));
         return DeclaredQueue.of(wanted, memory, settings, new FakeClock());

@@ -42,8 +42,8 @@ class HostMetadataTest {
         assertThat(quorum.typed(wanted(true, false, this)).isEmpty()).isTrue();
     }
 
-    private static DeclaredQueue.Wanted wanted(
+    private static DeclaredQueue.Request wanted(
             boolean durable, boolean autoDelete, @Nullable Object owner) {
-        return new DeclaredQueue.Wanted("q", durable, autoDelete, owner, FieldTable.EMPTY);
+        return new DeclaredQueue.Request("q", durable, autoDelete, owner, FieldTable.EMPTY);
     }
 }

@@ -20,14 +20,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 class StreamArgumentsTest {
-    private static DeclaredQueue.Wanted stream(
+    private static DeclaredQueue.Request stream(
             boolean durable, boolean autoDelete, @Nullable Object owner, Map<String, Object> more) {
         Map<String, Object> arguments = new HashMap<>(more);
         arguments.put("x-queue-type", "stream");
-        return new DeclaredQueue.Wanted("s", durable, autoDelete, owner, FieldTable.of(arguments));
+        return new DeclaredQueue.Request("s", durable, autoDelete, owner, FieldTable.of(arguments));
     }
 
-    private static void refused(DeclaredQueue.Wanted wanted, String text) {
+    private static void refused(DeclaredQueue.Request wanted, String text) {
         assertThatThrownBy(() -> StreamArguments.check(wanted, "queue 's' in vhost '/'"))
                 .isInstanceOfSatisfying(
                         AmqpException.class,

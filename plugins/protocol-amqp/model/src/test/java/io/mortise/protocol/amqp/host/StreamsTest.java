@@ -24,15 +24,15 @@ class StreamsTest {
     private final MemoryQueues queues = new MemoryQueues();
     private final Streams streams = new Streams(TENANT, topics, queues);
 
-    private static DeclaredQueue.Wanted wanted(String name, Map<String, Object> arguments) {
-        return new DeclaredQueue.Wanted(name, true, false, null, FieldTable.of(arguments));
+    private static DeclaredQueue.Request wanted(String name, Map<String, Object> arguments) {
+        return new DeclaredQueue.Request(name, true, false, null, FieldTable.of(arguments));
     }
 
-    private static DeclaredQueue.Wanted stream(String name) {
+    private static DeclaredQueue.Request stream(String name) {
         return wanted(name, Map.of("x-queue-type", "stream", "x-max-age", "1h"));
     }
 
-    private DeclaredQueue declare(DeclaredQueue.Wanted wanted) {
+    private DeclaredQueue declare(DeclaredQueue.Request wanted) {
         QueueSettings settings = QueueSettings.of(wanted.arguments(), Map.of());
         queues.declare(wanted.spec(TENANT, settings), Runnable::run);
         Queue queue = Objects.requireNonNull(queues.find(TENANT, wanted.name()));

@@ -51,7 +51,7 @@ class VirtualHostTest {
             String name, boolean durable, @Nullable Object owner, Map<String, Object> arguments) {
         return await(
                 host.declare(
-                        new DeclaredQueue.Wanted(
+                        new DeclaredQueue.Request(
                                 name, durable, false, owner, FieldTable.of(arguments)),
                         HERE));
     }

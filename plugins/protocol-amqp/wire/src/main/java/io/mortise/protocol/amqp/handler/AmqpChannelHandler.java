@@ -138,7 +138,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
             }
         } catch (AmqpException e) {
             outOfStep = true;
-            connection.outOfStep();
+            connection.framingLost();
             Steps.fail(connection, null, e);
         } finally {
             reading = false;
@@ -198,7 +198,7 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
     private void channelFrame(int type, int number, ByteBuf payload) {
         ClientChannel channel = connection.channel(number);
         if (channel.state() == ClientChannel.State.CLOSING) {
-            goodbye(channel, type, payload);
+            onFrameWhileClosing(channel, type, payload);
             return;
         }
         Content content = channel.content();
@@ -270,11 +270,11 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
                         channel.send(new ChannelCloseOk()); // both sides closed simultaneously
                     }
                 };
-        connection.loop().executor().execute(() -> connection.goOn(next));
+        connection.loop().executor().execute(() -> connection.resume(next));
     }
 
     /** Handles a frame on a closing channel, where all but close and close-ok is ignored. */
-    private void goodbye(ClientChannel channel, int type, ByteBuf payload) {
+    private void onFrameWhileClosing(ClientChannel channel, int type, ByteBuf payload) {
         if (type != Frames.METHOD) {
             return;
         }

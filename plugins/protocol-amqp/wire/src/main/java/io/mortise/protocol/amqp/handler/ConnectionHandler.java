@@ -222,7 +222,7 @@ final class ConnectionHandler {
                     .schedule(
                             () -> {
                                 if (connection.state() == State.OPENING) {
-                                    connection.goOn(retry);
+                                    connection.resume(retry);
                                 }
                             },
                             START_POLL_MILLIS,
@@ -273,7 +273,7 @@ final class ConnectionHandler {
         host.connectionEnded(connection, loop)
                 .thenCompose(
                         _ -> host.deadLettersDelivered(connection.underWay().takeSources(), loop))
-                .whenComplete((_, _) -> connection.goOn(connection::closedByPeer));
+                .whenComplete((_, _) -> connection.resume(connection::closedByPeer));
     }
 
     /** Releases all resources of a connection that has ended for any reason. */

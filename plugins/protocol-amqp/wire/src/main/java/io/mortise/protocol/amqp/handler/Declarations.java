@@ -24,12 +24,12 @@ public final class Declarations {
      *
      * @throws AmqpException with RabbitMQ's error text
      */
-    public static void checkNew(DeclaredQueue.Wanted wanted, String virtualHost) {
+    public static void checkNew(DeclaredQueue.Request wanted, String virtualHost) {
         Names.check("queue", wanted.name());
         checkArguments(wanted, virtualHost);
     }
 
-    static void checkArguments(DeclaredQueue.Wanted wanted, String virtualHost) {
+    static void checkArguments(DeclaredQueue.Request wanted, String virtualHost) {
         String thing = Names.of("queue", wanted.name(), virtualHost);
         if (StreamArguments.isStream(wanted.arguments())) {
             StreamArguments.check(wanted, thing);

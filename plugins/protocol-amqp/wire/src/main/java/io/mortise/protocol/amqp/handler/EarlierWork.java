@@ -9,7 +9,7 @@ import io.mortise.protocol.amqp.codec.method.QueueDeclare;
 import io.mortise.protocol.amqp.host.AutoDeletions;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.session.ClientConnection;
-import io.mortise.protocol.amqp.session.UnderWay;
+import io.mortise.protocol.amqp.session.PendingWork;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ final class EarlierWork {
 
     /** Completes on the connection's event loop when the earlier work is visible. */
     CompletionStage<Void> done(Method method, ClientConnection connection) {
-        UnderWay underWay = connection.underWay();
+        PendingWork underWay = connection.underWay();
         CompletionStage<Void> own =
                 underWay.none().thenCompose(_ -> deadLetters(connection, underWay.takeSources()));
         CompletionStage<?> deletion = deletion(method, connection);

@@ -80,7 +80,7 @@ final class GetDelivery extends Deliveries {
     private void answered() {
         if (asked) {
             asked = false;
-            later(() -> channel().connection().goOn(() -> {}));
+            later(() -> channel().connection().resume(() -> {}));
         }
     }
 

@@ -81,7 +81,7 @@ final class LoginHandler {
                 () -> !connection.isConnected(),
                 connection.loop().executor(),
                 (admission, refusal) ->
-                        connection.goOn(
+                        connection.resume(
                                 () ->
                                         authenticated(
                                                 connection, login, method, admission, refusal)));
@@ -135,7 +135,7 @@ final class LoginHandler {
                 credentials(connection, Login.NONE),
                 connection.loop().executor(),
                 (admission, refusal) ->
-                        connection.goOn(
+                        connection.resume(
                                 () ->
                                         authenticated(
                                                 connection,
@@ -161,7 +161,7 @@ final class LoginHandler {
                 name,
                 connection.loop().executor(),
                 (admission, refusal) ->
-                        connection.goOn(
+                        connection.resume(
                                 () ->
                                         authenticated(
                                                 connection,
@@ -186,7 +186,7 @@ final class LoginHandler {
                         connection, new Login(connection.userName(), method.newSecret().bytes())),
                 connection.loop().executor(),
                 (admission, refusal) ->
-                        connection.goOn(() -> renewed(connection, method, admission, refusal)));
+                        connection.resume(() -> renewed(connection, method, admission, refusal)));
     }
 
     private static void renewed(

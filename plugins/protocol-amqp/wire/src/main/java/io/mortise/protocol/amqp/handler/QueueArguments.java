@@ -113,7 +113,7 @@ final class QueueArguments {
      *
      * @param queue the queue as named in error texts
      */
-    static void check(DeclaredQueue.Wanted wanted, String queue) {
+    static void check(DeclaredQueue.Request wanted, String queue) {
         FieldTable arguments = wanted.arguments();
         if (arguments.isEmpty()) {
             return;
@@ -161,7 +161,7 @@ final class QueueArguments {
         return NOT_OF.getOrDefault(type, Set.of()).contains(argument);
     }
 
-    private static void checkQuorum(DeclaredQueue.Wanted wanted, String queue) {
+    private static void checkQuorum(DeclaredQueue.Request wanted, String queue) {
         String property =
                 wanted.autoDelete()
                         ? "auto-delete"
@@ -174,7 +174,7 @@ final class QueueArguments {
     }
 
     /** Rejects a declaration that differs from the existing queue. */
-    static void checkSame(DeclaredQueue there, DeclaredQueue.Wanted wanted, String queue) {
+    static void checkSame(DeclaredQueue there, DeclaredQueue.Request wanted, String queue) {
         Equivalence same = new Equivalence(queue);
         same.check("durable", there.durable(), wanted.durable() && wanted.owner() == null);
         same.check("auto_delete", there.autoDelete(), wanted.autoDelete());

@@ -57,9 +57,9 @@ final class QueueHandler {
             return;
         }
         boolean named = !name.isEmpty();
-        DeclaredQueue.Wanted wanted =
+        DeclaredQueue.Request wanted =
                 host.typed(
-                        new DeclaredQueue.Wanted(
+                        new DeclaredQueue.Request(
                                 named ? name : Names.random("amq.gen", random),
                                 method.durable(),
                                 method.autoDelete(),
@@ -132,7 +132,7 @@ final class QueueHandler {
 
     private static void checkSame(
             DeclaredQueue there,
-            DeclaredQueue.Wanted wanted,
+            DeclaredQueue.Request wanted,
             ClientConnection client,
             VirtualHost host) {
         if (!Objects.equals(there.owner(), wanted.owner())) {

@@ -22,7 +22,7 @@ final class ReplyQueues {
     private ReplyQueues() {}
 
     /** Returns the declaration of the queue for a reply consumer. */
-    static DeclaredQueue.Wanted wanted(
+    static DeclaredQueue.Request wanted(
             ClientChannel channel, BasicConsume method, RandomGenerator random) {
         if (!method.noAck()) {
             throw refused("reply consumer cannot acknowledge");
@@ -30,7 +30,7 @@ final class ReplyQueues {
             throw refused("reply consumer already set");
         }
         String name = Names.random(NAME + ".q", random);
-        return new DeclaredQueue.Wanted(name, false, true, channel.connection(), FieldTable.EMPTY);
+        return new DeclaredQueue.Request(name, false, true, channel.connection(), FieldTable.EMPTY);
     }
 
     private static AmqpException refused(String text) {

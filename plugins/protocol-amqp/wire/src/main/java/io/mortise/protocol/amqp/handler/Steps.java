@@ -33,15 +33,15 @@ final class Steps {
         connection.pause(ClientConnection.WORKING);
         stage.whenComplete(
                 (result, failure) ->
-                        connection.goOn(
+                        connection.resume(
                                 () -> {
                                     if (channel.isOpen()) {
-                                        goOn(channel, cause, result, failure, next);
+                                        resume(channel, cause, result, failure, next);
                                     }
                                 }));
     }
 
-    private static <T> void goOn(
+    private static <T> void resume(
             ClientChannel channel,
             Method cause,
             T result,

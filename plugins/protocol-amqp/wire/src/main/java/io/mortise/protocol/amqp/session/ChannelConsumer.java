@@ -65,7 +65,7 @@ public final class ChannelConsumer {
     }
 
     /** Returns true if this is the internal consumer of basic.get. */
-    boolean isTaker() {
+    boolean isBasicGet() {
         return tag.isEmpty();
     }
 
@@ -76,7 +76,7 @@ public final class ChannelConsumer {
      *     refused repeatedly
      */
     public int prefetch(int window) {
-        if (isTaker()) {
+        if (isBasicGet()) {
             return 0;
         }
         boolean limited = terms.settles() && terms.prefetch() > 0;

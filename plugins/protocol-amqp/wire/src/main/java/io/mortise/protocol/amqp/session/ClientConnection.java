@@ -63,7 +63,7 @@ public final class ClientConnection extends OpenConnection {
     private int maxChannels;
     private int maxFrameBytes = AmqpSettings.MIN_FRAME_BYTES;
     private int heartbeatSeconds;
-    private final UnderWay underWay = new UnderWay();
+    private final PendingWork underWay = new PendingWork();
     private final List<ClientChannel> confirming = new ArrayList<>();
     private int secondsSinceRead;
     private int secondsSinceWrite;
@@ -249,7 +249,7 @@ public final class ClientConnection extends OpenConnection {
     }
 
     /** Returns the client's work that is not yet visible in the queues. */
-    public UnderWay underWay() {
+    public PendingWork underWay() {
         return underWay;
     }
 
@@ -379,7 +379,7 @@ public final class ClientConnection extends OpenConnection {
      *
      * @param next runs before anything else is read, and may pause reading again
      */
-    public void goOn(Runnable next) {
+    public void resume(Runnable next) {
         dropPause(WORKING);
         try {
             next.run();
@@ -446,7 +446,7 @@ public final class ClientConnection extends OpenConnection {
     }
 
     /** Shortens the close timeout, because further input can no longer be split into frames. */
-    public void outOfStep() {
+    public void framingLost() {
         patienceSeconds = LOST_SECONDS;
     }
 

@@ -25,7 +25,7 @@ public final class Limits implements AutoCloseable {
     private final Registration changes;
 
     /** The kinds of subjects that have limits. */
-    public enum Whose {
+    public enum Subject {
         VIRTUAL_HOST,
         USER
     }
@@ -47,14 +47,14 @@ public final class Limits implements AutoCloseable {
         }
     }
 
-    private record Key(Whose whose, What what, String name) {
+    private record Key(Subject whose, What what, String name) {
         String text() {
             return PREFIX + whose + "/" + what + "/" + name;
         }
 
         static Key of(String text) {
             String[] parts = text.substring(PREFIX.length()).split("/", 3);
-            return new Key(Whose.valueOf(parts[0]), What.valueOf(parts[1]), parts[2]);
+            return new Key(Subject.valueOf(parts[0]), What.valueOf(parts[1]), parts[2]);
         }
     }
 
@@ -74,7 +74,7 @@ public final class Limits implements AutoCloseable {
     }
 
     /** Returns all limits of a virtual host or user, keyed by RabbitMQ's names. */
-    public Map<String, Integer> of(Whose whose, String name) {
+    public Map<String, Integer> of(Subject whose, String name) {
         Map<String, Integer> found = new TreeMap<>();
         for (What what : What.values()) {
             int limit = find(whose, what, name, -1);
@@ -86,7 +86,7 @@ public final class Limits implements AutoCloseable {
     }
 
     /** Returns the individual limit, or {@code otherwise} if none is set. */
-    int find(Whose whose, What what, String name, int otherwise) {
+    int find(Subject whose, What what, String name, int otherwise) {
         return limits.getOrDefault(new Key(whose, what, name), otherwise);
     }
 
@@ -95,7 +95,7 @@ public final class Limits implements AutoCloseable {
      *
      * @return a stage that completes with false after a concurrent change
      */
-    public CompletionStage<Boolean> set(Whose whose, What what, String name, int value) {
+    public CompletionStage<Boolean> set(Subject whose, What what, String name, int value) {
         Key key = new Key(whose, what, name);
         Integer before = limits.get(key);
         return definitions.replace(

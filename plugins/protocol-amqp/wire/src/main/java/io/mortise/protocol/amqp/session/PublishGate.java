@@ -54,7 +54,7 @@ public final class PublishGate {
     void waitForDisk() {
         lowOnDisk = true;
         connection.pause(ClientConnection.PUBLISHING);
-        tell(LOW_ON_DISK);
+        sendBlocked(LOW_ON_DISK);
     }
 
     /** Called when the publisher accepts messages again. */
@@ -86,7 +86,7 @@ public final class PublishGate {
     /** Called once a second, to report a lasting memory shortage to the client. */
     void tick() {
         if ((full || reserving) && ++secondsFull == PATIENCE_SECONDS) {
-            tell(LOW_ON_MEMORY);
+            sendBlocked(LOW_ON_MEMORY);
         }
     }
 
@@ -101,7 +101,7 @@ public final class PublishGate {
         connection.unpause(ClientConnection.PUBLISHING);
     }
 
-    private void tell(String why) {
+    private void sendBlocked(String why) {
         if (!told && connection.isOpen() && connection.isCapableOf(CAPABILITY)) {
             told = true;
             connection.frames().method(0, new ConnectionBlocked(why));

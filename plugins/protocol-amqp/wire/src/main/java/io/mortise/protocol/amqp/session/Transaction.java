@@ -65,7 +65,7 @@ public final class Transaction {
     public Settlement later(Settlement how) {
         return (consumer, queueTag, tag) -> {
             consumer.count(1); // it is not settled yet
-            pushed += consumer.isTaker() ? 0 : 1;
+            pushed += consumer.isBasicGet() ? 0 : 1;
             settled.add(new Settled(new Delivery(tag, consumer, queueTag), how));
         };
     }

@@ -58,7 +58,7 @@ public final class Unsettled {
         consumers[to] = consumer;
         to++;
         count++;
-        pushed += consumer.isTaker() ? 0 : 1;
+        pushed += consumer.isBasicGet() ? 0 : 1;
         consumer.count(1);
     }
 
@@ -133,7 +133,7 @@ public final class Unsettled {
         if (consumer != null) {
             consumers[index] = null;
             count--;
-            pushed -= consumer.isTaker() ? 0 : 1;
+            pushed -= consumer.isBasicGet() ? 0 : 1;
             consumer.count(-1);
             settlement.settle(consumer, queueTags[index], tags[index]);
         }

@@ -5,7 +5,7 @@ package io.mortise.protocol.amqp.session;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.session.Limits.What;
-import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.MemoryBudget;
@@ -106,7 +106,7 @@ public final class Usage {
      * @throws AmqpException PRECONDITION_FAILED
      */
     public void checkQueues(String virtualHost, IntSupplier queues, String queue) {
-        int most = limits.find(Whose.VIRTUAL_HOST, What.QUEUES, virtualHost, -1);
+        int most = limits.find(Subject.VIRTUAL_HOST, What.QUEUES, virtualHost, -1);
         if (limited && most >= 0 && queues.getAsInt() >= most) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
@@ -128,7 +128,7 @@ public final class Usage {
     public Registration connect(String user, String virtualHost) {
         int ofHost =
                 limits.find(
-                        Whose.VIRTUAL_HOST,
+                        Subject.VIRTUAL_HOST,
                         What.CONNECTIONS,
                         virtualHost,
                         settings.maxConnectionsPerVirtualHost());
@@ -146,7 +146,7 @@ public final class Usage {
         try {
             int ofUser =
                     limits.find(
-                            Whose.USER, What.CONNECTIONS, user, settings.maxConnectionsPerUser());
+                            Subject.USER, What.CONNECTIONS, user, settings.maxConnectionsPerUser());
             Registration one =
                     add(
                             new Key(Kind.CONNECTIONS_OF_USER, user),
@@ -172,7 +172,7 @@ public final class Usage {
      * @throws AmqpException NOT_ALLOWED if the user has reached its limit
      */
     public Registration openChannel(String user) {
-        int most = limits.find(Whose.USER, What.CHANNELS, user, settings.maxChannelsPerUser());
+        int most = limits.find(Subject.USER, What.CHANNELS, user, settings.maxChannelsPerUser());
         return add(
                 new Key(Kind.CHANNELS_OF_USER, user),
                 most,

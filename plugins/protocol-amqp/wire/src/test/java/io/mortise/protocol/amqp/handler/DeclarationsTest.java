@@ -10,7 +10,7 @@ import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.codec.method.ExchangeDeclare;
-import io.mortise.protocol.amqp.host.DeclaredQueue.Wanted;
+import io.mortise.protocol.amqp.host.DeclaredQueue.Request;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.ExchangeType;
 
@@ -31,8 +31,8 @@ class DeclarationsTest {
                 .hasMessageContaining(text);
     }
 
-    private static Wanted queue(Map<String, ? extends @Nullable Object> arguments) {
-        return new Wanted("q", true, false, null, FieldTable.of(arguments));
+    private static Request queue(Map<String, ? extends @Nullable Object> arguments) {
+        return new Request("q", true, false, null, FieldTable.of(arguments));
     }
 
     private static Map<String, Object> with(String type, String name, Object value) {
@@ -99,11 +99,11 @@ class DeclarationsTest {
         refused(
                 ReplyCode.PRECONDITION_FAILED,
                 "invalid property 'non-durable' for queue 'q' in vhost '/'",
-                () -> Declarations.checkNew(new Wanted("q", false, false, null, quorum), "/"));
+                () -> Declarations.checkNew(new Request("q", false, false, null, quorum), "/"));
         refused(
                 ReplyCode.PRECONDITION_FAILED,
                 "invalid property 'exclusive-owner'",
-                () -> Declarations.checkNew(new Wanted("q", true, false, this, quorum), "/"));
+                () -> Declarations.checkNew(new Request("q", true, false, this, quorum), "/"));
     }
 
     private static Exchange exchange(String name, String type, Map<String, Object> arguments) {
@@ -114,7 +114,7 @@ class DeclarationsTest {
 
     @Test
     void namesOfTheBrokerAreNotForClients() {
-        Wanted queue = new Wanted("amq.mine", true, false, null, FieldTable.EMPTY);
+        Request queue = new Request("amq.mine", true, false, null, FieldTable.EMPTY);
         refused(
                 ReplyCode.ACCESS_REFUSED,
                 "queue name 'amq.mine' contains reserved prefix 'amq.*'",

@@ -86,7 +86,7 @@ class UnsettledTest {
 
     private void check(List<ChannelConsumer> consumers) {
         assertThat(unsettled.count()).isEqualTo(expected.size());
-        long pushed = expected.values().stream().filter(it -> !it.isTaker()).count();
+        long pushed = expected.values().stream().filter(it -> !it.isBasicGet()).count();
         assertThat(unsettled.pushed()).isEqualTo((int) pushed);
         for (ChannelConsumer consumer : consumers) {
             long own = expected.values().stream().filter(it -> it == consumer).count();

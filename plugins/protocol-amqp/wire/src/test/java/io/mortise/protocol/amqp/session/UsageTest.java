@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.session.Limits.What;
-import io.mortise.protocol.amqp.session.Limits.Whose;
+import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.MemoryDefinitions;
@@ -25,7 +25,7 @@ class UsageTest {
     private final Limits limits = new Limits(definitions);
     private final Usage usage = new Usage(SETTINGS, limits, MemoryBudget.UNLIMITED);
 
-    private void limit(Whose whose, What what, String name, int value) {
+    private void limit(Subject whose, What what, String name, int value) {
         assertThat(limits.set(whose, what, name, value).toCompletableFuture().join()).isTrue();
     }
 
@@ -48,11 +48,11 @@ class UsageTest {
 
     @Test
     void limitsOfOneGoBeforeTheSettings() {
-        limit(Whose.USER, What.CONNECTIONS, "ann", 0);
+        limit(Subject.USER, What.CONNECTIONS, "ann", 0);
         refused(() -> usage.connect("ann", "/"), "limit (0)");
-        limit(Whose.USER, What.CONNECTIONS, "ann", -1);
+        limit(Subject.USER, What.CONNECTIONS, "ann", -1);
         usage.connect("ann", "/");
-        limit(Whose.VIRTUAL_HOST, What.CONNECTIONS, "a/b", 1);
+        limit(Subject.VIRTUAL_HOST, What.CONNECTIONS, "a/b", 1);
         usage.connect("ann", "a/b");
         refused(() -> usage.connect("bob", "a/b"), "access to vhost 'a/b' refused for user 'bob'");
     }
@@ -60,7 +60,7 @@ class UsageTest {
     @Test
     void queuesAreLimitedWhereSomebodySaysSo() {
         assertThatCode(() -> usage.checkQueues("/", () -> 1_000, "q")).doesNotThrowAnyException();
-        limit(Whose.VIRTUAL_HOST, What.QUEUES, "/", 2);
+        limit(Subject.VIRTUAL_HOST, What.QUEUES, "/", 2);
         assertThatCode(() -> usage.checkQueues("/", () -> 1, "q")).doesNotThrowAnyException();
         refused(() -> usage.checkQueues("/", () -> 2, "q"), "queue limit in vhost '/' (2)");
         assertThatCode(() -> usage.unlimited().checkQueues("/", () -> 2, "q"))
@@ -69,14 +69,14 @@ class UsageTest {
 
     @Test
     void limitsAreKnownToEveryNodeByTheirNames() {
-        limit(Whose.USER, What.CHANNELS, "a/b", 5);
-        limit(Whose.USER, What.CONNECTIONS, "a/b", 0);
-        limit(Whose.VIRTUAL_HOST, What.CHANNELS, "a/b", 9);
+        limit(Subject.USER, What.CHANNELS, "a/b", 5);
+        limit(Subject.USER, What.CONNECTIONS, "a/b", 0);
+        limit(Subject.VIRTUAL_HOST, What.CHANNELS, "a/b", 9);
         for (Limits known : new Limits[] {limits, new Limits(definitions)}) {
-            assertThat(known.of(Whose.USER, "a/b"))
+            assertThat(known.of(Subject.USER, "a/b"))
                     .isEqualTo(Map.of("max-channels", 5, "max-connections", 0));
         }
-        limit(Whose.USER, What.CHANNELS, "a/b", -1);
-        assertThat(limits.of(Whose.USER, "a/b")).containsOnlyKeys("max-connections");
+        limit(Subject.USER, What.CHANNELS, "a/b", -1);
+        assertThat(limits.of(Subject.USER, "a/b")).containsOnlyKeys("max-connections");
     }
 }

@@ -8,6 +8,6 @@ import com.google.protobuf.ByteString;
 public record Endpoints(ByteString encoded) {
     /** Returns true if the endpoints contain no address. */
     public boolean isEmpty() {
-        return !Fields.of(encoded.toByteArray()).has(2);
+        return !ProtobufFields.of(encoded.toByteArray()).has(2);
     }
 }

@@ -55,11 +55,11 @@ public record Message(
             String deadTopic,
             String deadId) {}
 
-    static Message read(Fields fields) {
+    static Message read(ProtobufFields fields) {
         Map<String, String> user = new LinkedHashMap<>();
         fields.messages(2, entry -> Map.entry(entry.text(1), entry.text(2)))
                 .forEach(entry -> user.put(entry.getKey(), entry.getValue()));
-        Fields system = fields.message(3);
+        ProtobufFields system = fields.message(3);
         return new Message(
                 Resource.read(fields.message(1)),
                 user,

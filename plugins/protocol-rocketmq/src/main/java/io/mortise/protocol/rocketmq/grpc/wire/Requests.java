@@ -16,28 +16,28 @@ public final class Requests {
 
     /** A queue of a topic. An id of -1 means any queue. */
     public record MessageQueue(Resource topic, int id) {
-        static MessageQueue read(Fields fields) {
+        static MessageQueue read(ProtobufFields fields) {
             return new MessageQueue(Resource.read(fields.message(1)), fields.int32(2));
         }
     }
 
     /** A tag expression or an SQL92 condition. */
     public record FilterExpression(boolean sql, String expression) {
-        static FilterExpression read(Fields fields) {
+        static FilterExpression read(ProtobufFields fields) {
             return new FilterExpression(fields.int32(1) == SQL, fields.text(2));
         }
     }
 
     public record QueryRoute(Resource topic, Endpoints endpoints) {
         public static QueryRoute read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new QueryRoute(Resource.read(fields.message(1)), new Endpoints(fields.bytes(2)));
         }
     }
 
     public record QueryAssignment(Resource topic, Resource group, Endpoints endpoints) {
         public static QueryAssignment read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new QueryAssignment(
                     Resource.read(fields.message(1)),
                     Resource.read(fields.message(2)),
@@ -48,14 +48,14 @@ public final class Requests {
     /** A heartbeat request. For a producer, the group name is empty. */
     public record Heartbeat(Resource group, ClientType type) {
         public static Heartbeat read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new Heartbeat(Resource.read(fields.message(1)), ClientType.of(fields.int32(2)));
         }
     }
 
     public record SendMessage(List<Message> messages) {
         public static SendMessage read(byte[] bytes) {
-            return new SendMessage(Fields.of(bytes).messages(1, Message::read));
+            return new SendMessage(ProtobufFields.of(bytes).messages(1, Message::read));
         }
     }
 
@@ -73,7 +73,7 @@ public final class Requests {
             long pollMillis,
             String attemptId) {
         public static ReceiveMessage read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new ReceiveMessage(
                     Resource.read(fields.message(1)),
                     MessageQueue.read(fields.message(2)).topic(),
@@ -91,7 +91,7 @@ public final class Requests {
 
     public record AckMessage(Resource group, Resource topic, List<Handle> entries) {
         public static AckMessage read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new AckMessage(
                     Resource.read(fields.message(1)),
                     Resource.read(fields.message(2)),
@@ -101,7 +101,7 @@ public final class Requests {
 
     public record ForwardToDeadLetterQueue(Resource group, Resource topic, String receiptHandle) {
         public static ForwardToDeadLetterQueue read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new ForwardToDeadLetterQueue(
                     Resource.read(fields.message(1)),
                     Resource.read(fields.message(2)),
@@ -112,7 +112,7 @@ public final class Requests {
     public record ChangeInvisibleDuration(
             Resource group, Resource topic, String receiptHandle, long invisibleMillis) {
         public static ChangeInvisibleDuration read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new ChangeInvisibleDuration(
                     Resource.read(fields.message(1)),
                     Resource.read(fields.message(2)),
@@ -132,7 +132,7 @@ public final class Requests {
             boolean commit,
             boolean rollback) {
         public static EndTransaction read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new EndTransaction(
                     Resource.read(fields.message(1)),
                     fields.text(2),
@@ -144,7 +144,7 @@ public final class Requests {
 
     public record RecallMessage(Resource topic, String handle) {
         public static RecallMessage read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new RecallMessage(Resource.read(fields.message(1)), fields.text(2));
         }
     }
@@ -157,7 +157,7 @@ public final class Requests {
             FilterExpression filter,
             long pollMillis) {
         public static PullMessage read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new PullMessage(
                     Resource.read(fields.message(1)),
                     MessageQueue.read(fields.message(2)),
@@ -171,7 +171,7 @@ public final class Requests {
     /** An UpdateOffset request, or a GetOffset request, which has no offset. */
     public record GroupOffset(Resource group, MessageQueue queue, long offset) {
         public static GroupOffset read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new GroupOffset(
                     Resource.read(fields.message(1)),
                     MessageQueue.read(fields.message(2)),
@@ -185,7 +185,7 @@ public final class Requests {
         public static final int TIMESTAMP = 2;
 
         public static QueryOffset read(byte[] bytes) {
-            Fields fields = Fields.of(bytes);
+            ProtobufFields fields = ProtobufFields.of(bytes);
             return new QueryOffset(
                     MessageQueue.read(fields.message(1)), fields.int32(2), fields.millis(3));
         }

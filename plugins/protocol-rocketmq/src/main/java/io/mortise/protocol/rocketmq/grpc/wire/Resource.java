@@ -17,7 +17,7 @@ public record Resource(String namespace, String name) {
         return prefix + namespace + "%" + name.substring(prefix.length());
     }
 
-    static Resource read(Fields fields) {
+    static Resource read(ProtobufFields fields) {
         return new Resource(fields.text(1), fields.text(2));
     }
 

@@ -21,11 +21,11 @@ public record StackTraces(String nonce, String text) {
      * @throws MalformedMessageException if the command is invalid
      */
     public static @Nullable StackTraces read(byte[] command) {
-        Fields outer = Fields.of(command);
+        ProtobufFields outer = ProtobufFields.of(command);
         if (!outer.has(3)) {
             return null;
         }
-        Fields fields = outer.message(3);
+        ProtobufFields fields = outer.message(3);
         return new StackTraces(fields.text(1), fields.text(2));
     }
 }

@@ -1,0 +1,274 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.connector;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.connector.convert.Stage;
+import io.mortise.kernel.connector.settings.ConnectorSettings;
+import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.HeaderEncoder;
+import io.mortise.kernel.routing.TopicNames;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Placement;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.connector.NullHeaders;
+import io.mortise.spi.connector.SettingFault;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.SinkTask.RejectedRecord;
+import io.mortise.spi.record.Header;
+import io.mortise.spi.record.HeaderNames;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+
+/**
+ * Writes rejected records to the connector's dead-letter topic, with the headers that Kafka Connect
+ * adds to such records (KIP-298).
+ */
+final class DeadLetterWriter {
+    static final String TOPIC = ConnectorSettings.DEAD_LETTERS;
+    private static final String PREFIX = "__connect.errors.";
+    private static final String ORIGIN_TOPIC = PREFIX + "topic";
+    private static final String ORIGIN_PARTITION = PREFIX + "partition";
+    private static final String ORIGIN_OFFSET = PREFIX + "offset";
+    private static final String CONNECTOR = PREFIX + "connector.name";
+    private static final String TASK = PREFIX + "task.id";
+    private static final String STAGE = PREFIX + "stage";
+    private static final String CLASS = PREFIX + "class.name";
+    private static final String WHY = PREFIX + "exception.message";
+
+    /** The error headers that are preserved when a replayed dead letter is rejected again. */
+    private static final Set<String> ORIGIN = Set.of(ORIGIN_TOPIC, ORIGIN_PARTITION, ORIGIN_OFFSET);
+
+    private final ConnectorDefinition definition;
+    private final String name;
+    private final Topics topics;
+    private final Predicate<String> carried;
+    private final int task;
+    private final String connectorClass;
+
+    DeadLetterWriter(
+            ConnectorDefinition definition,
+            String name,
+            Topics topics,
+            Predicate<String> carried,
+            int task,
+            String connectorClass) {
+        this.definition = definition;
+        this.name = name;
+        this.topics = topics;
+        this.carried = carried;
+        this.task = task;
+        this.connectorClass = connectorClass;
+    }
+
+    /** Returns the dead-letter writer of a task, or null if the connector has no such topic. */
+    static @Nullable DeadLetterWriter of(TaskGroup group, int task) {
+        String name = topic(group.definition());
+        return name == null
+                ? null
+                : new DeadLetterWriter(
+                        group.definition(),
+                        name,
+                        group.services().topics(),
+                        group.sinkTopics()::selects,
+                        task,
+                        group.connector().getClass().getName());
+    }
+
+    /** Returns the name of the dead-letter topic, or null if the connector has none. */
+    static @Nullable String topic(ConnectorDefinition definition) {
+        return definition.settings().get(TOPIC);
+    }
+
+    /** Returns the validation errors of the dead-letter setting. */
+    static List<SettingFault> faults(ConnectorDefinition definition) {
+        String name = topic(definition);
+        if (name != null && definition.topics().contains(name)) {
+            return List.of(new SettingFault(TOPIC, "'" + name + "' is one of its topics"));
+        }
+        return name == null || TopicNames.legal(name)
+                ? List.of()
+                : List.of(new SettingFault(TOPIC, "'" + name + "' is not a valid topic name"));
+    }
+
+    /**
+     * Returns the dead-letter topic, creating it if necessary.
+     *
+     * @throws RefusedException if the topic cannot be created at present
+     */
+    Topic topic() {
+        Topic topic = topics.find(definition.tenant(), name);
+        if (topic != null) {
+            return topic;
+        }
+        try {
+            return topics.createAutomatically(definition.tenant(), name)
+                    .toCompletableFuture()
+                    .join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof RefusedException refused) {
+                throw refused;
+            }
+            throw failed;
+        }
+    }
+
+    /**
+     * Writes dead letters and blocks until they meet the durability of their topic.
+     *
+     * @throws RefusedException if any of them could not be written
+     */
+    void keep(Stage stage, List<RejectedRecord> records, long nowMillis) {
+        Topic topic = topic();
+        List<CompletableFuture<@Nullable Refusal>> answers = new ArrayList<>();
+        for (RejectedRecord record : records) {
+            answers.add(keep(topic, stage, record, nowMillis));
+        }
+        for (CompletableFuture<@Nullable Refusal> answer : answers) {
+            Refusal refusal = answer.join();
+            if (refusal != null) {
+                throw new RefusedException(refusal);
+            }
+        }
+    }
+
+    private CompletableFuture<@Nullable Refusal> keep(
+            Topic topic, Stage stage, RejectedRecord rejected, long nowMillis) {
+        int index = rejected.source().partition() % topic.partitionCount();
+        CompletableFuture<@Nullable Refusal> answer = new CompletableFuture<>();
+        Placement placement = new Placement();
+        Runnable answered =
+                () -> {
+                    if (placement.refusal() != null) {
+                        answer.complete(placement.refusal());
+                    }
+                };
+        ByteBuf batch = batch(stage, rejected, nowMillis);
+        try {
+            if (topic.append(
+                    index,
+                    batch,
+                    Partition.Origin.BROKER,
+                    AckLevel.DURABLE,
+                    Runnable::run,
+                    answer::complete,
+                    placement,
+                    answered)) {
+                answered.run();
+            }
+        } finally {
+            batch.release();
+        }
+        return answer;
+    }
+
+    private ByteBuf batch(Stage stage, RejectedRecord rejected, long nowMillis) {
+        SinkRecord record = rejected.source();
+        ByteBuf headers = Unpooled.buffer();
+        int count = 0;
+        for (Header header : headers(stage, rejected)) {
+            HeaderEncoder.write(headers, header.name(), NullHeaders.valueOf(header));
+            count++;
+        }
+        ByteBuf batch = Unpooled.directBuffer();
+        BatchBuilder builder = new BatchBuilder();
+        builder.begin(batch);
+        builder.append(nowMillis, wrapped(record.key()), wrapped(record.value()), headers, count);
+        builder.finish();
+        return batch;
+    }
+
+    private static @Nullable ByteBuf wrapped(byte @Nullable [] bytes) {
+        return bytes == null ? null : Unpooled.wrappedBuffer(bytes);
+    }
+
+    /** Returns a dead letter's headers. One that is rejected again keeps its original location. */
+    private List<Header> headers(Stage stage, RejectedRecord rejected) {
+        SinkRecord record = rejected.source();
+        boolean again = record.topic().equals(name);
+        List<Header> headers = new ArrayList<>();
+        for (Header header : record.headers()) {
+            boolean own = header.name().startsWith(PREFIX);
+            if (!own) {
+                headers.add(new Header(harmless(header.name()), header.value()));
+            } else if (again && ORIGIN.contains(header.name())) {
+                headers.add(header);
+            }
+        }
+        if (!again) {
+            headers.add(text(ORIGIN_TOPIC, record.topic()));
+        }
+        boolean brought = record.offset() == RejectedRecords.NOWHERE;
+        if (!again && !brought) {
+            headers.add(text(ORIGIN_PARTITION, Integer.toString(record.partition())));
+            headers.add(text(ORIGIN_OFFSET, Long.toString(record.offset())));
+        }
+        headers.add(text(CONNECTOR, definition.name()));
+        headers.add(text(TASK, Integer.toString(task)));
+        headers.add(text(STAGE, stage.name()));
+        headers.add(text(CLASS, connectorClass));
+        headers.add(text(WHY, rejected.why()));
+        return headers;
+    }
+
+    /** Escapes a client's header name that has a reserved meaning in broker-built batches. */
+    private static String harmless(String header) {
+        return header.startsWith(HeaderNames.RESERVED_PREFIX) ? "user." + header : header;
+    }
+
+    private static Header text(String header, String value) {
+        return new Header(header, value.getBytes(UTF_8));
+    }
+
+    /** Returns the original topic of a dead letter, or null if it is not from this connector. */
+    @Nullable String origin(List<Header> headers) {
+        String origin = null;
+        boolean ours = false;
+        for (Header header : headers) {
+            if (header.name().equals(CONNECTOR)) {
+                ours = new String(header.value(), UTF_8).equals(definition.name());
+            } else if (header.name().equals(ORIGIN_TOPIC)) {
+                origin = new String(header.value(), UTF_8);
+            }
+        }
+        return ours && origin != null && carried.test(origin) ? origin : null;
+    }
+
+    /** The place of a record in its topic. */
+    record Place(String topic, int partition, long offset) {}
+
+    /** Returns the original place of a dead letter, or null if the record is not one. */
+    @Nullable Place originalPlace(SinkRecord record) {
+        if (!record.topic().equals(name)) {
+            return null;
+        }
+        Map<String, String> texts = new HashMap<>();
+        record.headers().forEach(it -> texts.put(it.name(), new String(it.value(), UTF_8)));
+        try {
+            return new Place(
+                    record.origin(),
+                    Integer.parseInt(texts.getOrDefault(ORIGIN_PARTITION, "")),
+                    Long.parseLong(texts.getOrDefault(ORIGIN_OFFSET, "")));
+        } catch (NumberFormatException notWrittenByASink) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,136 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.queue;
+
+import io.mortise.kernel.delivery.Feed;
+import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.queue.StoredQueue.PartitionState;
+import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A shared checkpoint of the read positions of idle queues, which limits how much recovery has to
+ * read again. It is written periodically for all queues of one {@link QueueExecutor} whose state is in
+ * the same shard. A queue that is no longer idle records that first, in the same log, so a backup
+ * is consistent too. Confined to the executor of those queues.
+ */
+final class IdleCheckpoint {
+    /** The number of new records in a partition that justifies a new checkpoint. */
+    private static final long DUE = 1_000;
+
+    private final QueueExecutor lane;
+    private final StateLog<QueueRecord> log;
+    private final String key;
+    private @Nullable Map<PartitionKey, Long> noted;
+    private boolean noting;
+
+    IdleCheckpoint(
+            QueueExecutor lane,
+            TenantId tenant,
+            StateLog<QueueRecord> log,
+            StateLog.Shard<QueueRecord> shard) {
+        this.lane = lane;
+        this.log = log;
+        this.key = key(tenant, log, shard);
+    }
+
+    /** Returns the first checkpoint key that maps to the shard. */
+    private static String key(
+            TenantId tenant, StateLog<QueueRecord> log, StateLog.Shard<QueueRecord> shard) {
+        int number = 0;
+        while (!log.shard(key(tenant, number)).equals(shard)) {
+            number++;
+        }
+        return key(tenant, number);
+    }
+
+    private static String key(TenantId tenant, int number) {
+        return StateLog.key(tenant, "$idle/" + number);
+    }
+
+    private Map<PartitionKey, Long> noted() {
+        Map<PartitionKey, Long> known = noted;
+        if (known == null) {
+            known = log.with(key, record -> record == null ? Map.of() : record.mark());
+            noted = known;
+        }
+        return known;
+    }
+
+    /** Advances the recovered position of an idle partition to the checkpoint. */
+    void apply(PartitionKey partition, PartitionState place) {
+        if (place.idle) {
+            place.lookAsIdle(Math.max(place.looked, noted().getOrDefault(partition, 0L)));
+        }
+    }
+
+    /**
+     * Returns true if the checkpoint is beyond {@code looked}, which means that the log was
+     * truncated.
+     */
+    boolean beyond(PartitionKey partition, long looked) {
+        return noted().getOrDefault(partition, 0L) > looked;
+    }
+
+    /** Writes a new checkpoint if one is due. */
+    void move() {
+        Map<PartitionKey, Long> looked = looked();
+        List<QueueReader> queues =
+                lane.holds().queues().stream().filter(it -> equals(it.idleMark())).toList();
+        if (noting || !due(looked) || queues.stream().noneMatch(it -> it.notes().durable())) {
+            return;
+        }
+        noting = true;
+        queues.forEach(QueueReader::noteWoken);
+        List<QueueReader> telling = queues.stream().filter(it -> it.notes().underWay()).toList();
+        int[] missing = {telling.size() + 1};
+        QueueStateWriter.Confirmation told =
+                refusal -> {
+                    missing[0]--;
+                    if (missing[0] == 0) {
+                        note(looked);
+                    }
+                };
+        telling.forEach(each -> each.notes().whenDurable(told));
+        told.completed(null);
+    }
+
+    private Map<PartitionKey, Long> looked() {
+        Map<PartitionKey, Long> looked = new HashMap<>(noted());
+        looked.keySet().removeIf(it -> lane.services().topics().find(it.topic()) == null);
+        for (Feed each : lane.delivery().feeds().all()) {
+            looked.put(each.key(), each.committed());
+        }
+        return looked;
+    }
+
+    private boolean due(Map<PartitionKey, Long> looked) {
+        Map<PartitionKey, Long> before = noted();
+        for (Map.Entry<PartitionKey, Long> each : looked.entrySet()) {
+            long more = each.getValue() - before.getOrDefault(each.getKey(), 0L);
+            if (more < 0 || more >= DUE) { // The log was truncated or has grown.
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void note(Map<PartitionKey, Long> looked) {
+        lane.notes().append(key, QueueEvents.mark(looked), refusal -> noted(looked, refusal));
+    }
+
+    private void noted(Map<PartitionKey, Long> looked, @Nullable Refusal refusal) {
+        noting = false;
+        if (refusal == null) {
+            noted = looked;
+        }
+    }
+}

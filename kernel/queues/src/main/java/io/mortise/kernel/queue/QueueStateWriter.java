@@ -1,0 +1,223 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.queue;
+
+import io.mortise.spi.Refusal;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes a durable queue's changes to the state log, once per iteration of its executor. It writes
+ * nothing for a transient queue. If the log refuses a write, a snapshot is written instead.
+ * Confined to the queue's executor ({@link QueueExecutor}).
+ */
+final class QueueStateWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueStateWriter.class);
+    private static final long RETRY_NANOS = 100_000_000L;
+
+    /** Called when the preceding changes are durable, or with the refusal if they failed. */
+    @FunctionalInterface
+    interface Confirmation {
+        void completed(@Nullable Refusal refusal);
+    }
+
+    private final QueueReader queue;
+    private final String key;
+    private final boolean durable;
+
+    // Both lists are usually empty and are allocated on demand.
+    private List<Backlog> dirty = List.of();
+    private List<Confirmation> waiting = List.of();
+
+    private boolean scheduled;
+
+    /** The number of writes that are not yet known to be durable. */
+    private int underWay;
+
+    /** The number of writes so far. */
+    private long appended;
+
+    /**
+     * The number of the first snapshot write after the last refused write. An earlier write
+     * confirms nothing, because it may depend on a lost one.
+     */
+    private long sound;
+
+    /** True if a snapshot is pending, because nothing was written yet or a write was refused. */
+    private boolean untold = true;
+
+    private boolean ended;
+
+    QueueStateWriter(QueueReader queue, String key, boolean durable) {
+        this.queue = queue;
+        this.key = key;
+        this.durable = durable;
+    }
+
+    private static <T> List<T> with(List<T> some, T added) {
+        List<T> more = some.isEmpty() ? new ArrayList<>(2) : some;
+        more.add(added);
+        return more;
+    }
+
+    /** Returns the queue's key in the state log. */
+    String key() {
+        return key;
+    }
+
+    /** Writes the first snapshot of a new queue and calls {@code then} once it is durable. */
+    void begin(Confirmation then) {
+        whenDurable(then);
+        writeSnapshot();
+    }
+
+    /** Records that the state log already contains this recovered queue. */
+    void resume() {
+        untold = false;
+    }
+
+    /** Marks a partition as changed, to be written at the end of the executor's iteration. */
+    void dirty(Backlog backlog) {
+        if (durable && !ended && !backlog.dirty) {
+            backlog.dirty = true;
+            dirty = with(dirty, backlog);
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (!scheduled) {
+            scheduled = true;
+            queue.executor().turn().atEnd(this::write);
+        }
+    }
+
+    /**
+     * Calls {@code then} once all changes so far are durable, or in the next task if the queue is
+     * transient or has ended.
+     */
+    void whenDurable(Confirmation then) {
+        if (durable && !ended) {
+            waiting = with(waiting, then);
+            schedule();
+        } else {
+            queue.executor().execute(() -> then.completed(null));
+        }
+    }
+
+    private void write() {
+        scheduled = false;
+        if (ended || untold || dirty.isEmpty() && waiting.isEmpty()) {
+            return; // Nothing to write, or a pending snapshot covers it.
+        }
+        ByteBuf standing = QueueEvents.standing(dirty);
+        clean();
+        append(standing);
+    }
+
+    private void clean() {
+        dirty.forEach(each -> each.dirty = false);
+        dirty = List.of();
+    }
+
+    /**
+     * Appends an event that includes the state of the partitions that it changes, and calls {@code
+     * then} once it is durable.
+     */
+    void note(ByteBuf event, Confirmation then) {
+        if (durable && !ended) {
+            waiting = with(waiting, then);
+            if (!untold) {
+                append(event);
+            }
+        } else {
+            queue.executor().execute(() -> then.completed(null));
+        }
+    }
+
+    private void append(ByteBuf event) {
+        List<Confirmation> told = waiting;
+        waiting = List.of();
+        underWay++;
+        long number = ++appended;
+        queue.executor().notes().append(key, event, refusal -> noted(number, told, refusal));
+    }
+
+    private void noted(long number, List<Confirmation> told, @Nullable Refusal refusal) {
+        underWay--;
+        if (ended || refusal == null && number >= sound) {
+            told.forEach(each -> each.completed(refusal));
+            return;
+        }
+        if (!told.isEmpty()) {
+            List<Confirmation> all = new ArrayList<>(told);
+            all.addAll(waiting);
+            waiting = all;
+            schedule();
+        }
+        if (refusal != null && number >= sound) {
+            fail(refusal);
+        }
+    }
+
+    private void fail(Refusal refusal) {
+        untold = true;
+        sound = Long.MAX_VALUE;
+        LOG.warn(
+                "Cannot store a change of queue {}; retrying with a snapshot of its state: {}",
+                key,
+                refusal);
+        queue.executor().later(this::writeSnapshot, RETRY_NANOS);
+    }
+
+    /** Writes a snapshot, because the log may lack some changes or has accumulated too many. */
+    void writeSnapshot() {
+        if (durable && !ended) {
+            untold = false;
+            clean();
+            sound = appended + 1;
+            append(queue.state());
+        }
+    }
+
+    /**
+     * Deletes the queue's state, frees its name and calls {@code then} once the deletion is
+     * durable.
+     */
+    void delete(Confirmation then) {
+        boolean kept = durable && !ended;
+        end();
+        queue.executor().free(key);
+        if (kept) {
+            List<Confirmation> told = with(waiting, then);
+            queue.executor()
+                    .notes()
+                    .append(key, null, refusal -> told.forEach(each -> each.completed(refusal)));
+        } else {
+            queue.executor().execute(() -> then.completed(null));
+        }
+    }
+
+    /** Stops writing changes. */
+    void end() {
+        ended = true;
+        clean();
+    }
+
+    /** Returns true if some changes are not durable yet. */
+    boolean underWay() {
+        return durable && !ended && (untold || underWay > 0 || !dirty.isEmpty());
+    }
+
+    /** Returns true if the queue survives a restart. */
+    boolean durable() {
+        return durable;
+    }
+}

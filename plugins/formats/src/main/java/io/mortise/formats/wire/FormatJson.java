@@ -1,0 +1,85 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.formats.wire;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+
+/** JSON whose numbers keep all their digits. */
+public final class FormatJson {
+    /** Of a number, written or by its exponent: arithmetic on far longer ones takes minutes. */
+    private static final int MAX_DIGITS = 1_000;
+
+    public static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private static final ObjectMapper MAPPER =
+            JsonMapper.builder()
+                    .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+                    .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
+                    .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+                    .build();
+
+    private FormatJson() {}
+
+    /** Without what the library says of its own objects. */
+    private static String words(JsonProcessingException e) {
+        return e.getOriginalMessage().replaceFirst("(?s) \\(start marker.*", "");
+    }
+
+    /**
+     * @throws IllegalArgumentException it is no JSON
+     */
+    public static JsonNode read(byte[] bytes) {
+        try (JsonParser parser =
+                new SignedZeroParser(StrictUtf8.parser(MAPPER.getFactory(), bytes))) {
+            JsonNode value = MAPPER.readTree(parser);
+            return value == null ? NODES.missingNode() : value;
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("it is no JSON: " + words(e), e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("it is no JSON", e);
+        }
+    }
+
+    public static byte[] write(JsonNode node) {
+        try {
+            return MAPPER.writeValueAsBytes(node);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("JSON that cannot be written", e);
+        }
+    }
+
+    /**
+     * A number, or text that is one.
+     *
+     * @throws NumberFormatException it is none, or has too many digits
+     */
+    public static BigDecimal decimal(JsonNode value) {
+        if (value.isNumber() || value.asText().length() <= MAX_DIGITS) {
+            BigDecimal number =
+                    value.isNumber() ? value.decimalValue() : new BigDecimal(value.asText());
+            if (Math.abs((long) number.scale()) <= MAX_DIGITS) {
+                return number;
+            }
+        }
+        throw new NumberFormatException("more than " + MAX_DIGITS + " digits");
+    }
+
+    /** Returns true if a text has no unpaired surrogate, which UTF-8 cannot encode. */
+    public static boolean isUnicode(String text) {
+        return text.codePoints()
+                .noneMatch(it -> it >= Character.MIN_SURROGATE && it <= Character.MAX_SURROGATE);
+    }
+}

@@ -1,0 +1,123 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.routing;
+
+import io.mortise.protocol.amqp.codec.BasicProperties;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Routes one message through the exchanges. Each exchange is visited once, so cycles terminate. */
+final class RouteFinder {
+    private final Map<String, Node> exchanges;
+    private final Set<String> allQueues;
+    private final String routingKey;
+    private final List<String> more;
+    private final BasicProperties properties;
+    private final Set<String> queues = new LinkedHashSet<>();
+    private final Set<String> byFilter = new LinkedHashSet<>();
+    private final Set<String> delayed = new HashSet<>(0);
+    private final List<String> remembering = new ArrayList<>(0);
+    private final Set<String> seen = new HashSet<>();
+    private final Deque<String> next = new ArrayDeque<>();
+
+    /** The exchanges that were reached through a delayed exchange. */
+    private final Set<String> late = new HashSet<>(0);
+
+    RouteFinder(
+            Map<String, Node> exchanges,
+            Set<String> allQueues,
+            String routingKey,
+            List<String> more,
+            BasicProperties properties) {
+        this.exchanges = exchanges;
+        this.allQueues = allQueues;
+        this.routingKey = routingKey;
+        this.more = more;
+        this.properties = properties;
+    }
+
+    Route from(String first) {
+        enter(first, false);
+        while (!next.isEmpty()) {
+            visit(next.remove(), first);
+        }
+        return queues.isEmpty() && remembering.isEmpty()
+                ? Route.NOWHERE
+                : new Route(queues, byFilter, delayed, remembering);
+    }
+
+    private void enter(String exchange, boolean delays) {
+        if (seen.add(exchange)) {
+            next.add(exchange);
+            if (delays) {
+                late.add(exchange);
+            }
+        }
+    }
+
+    private void visit(String name, String first) {
+        boolean delays = late.contains(name);
+        if (name.equals(Exchange.DEFAULT)) {
+            toQueue(routingKey, first.isEmpty(), delays);
+            more.forEach(key -> toQueue(key, false, delays));
+            return;
+        }
+        Node node = exchanges.get(name);
+        if (node != null) { // an alternate exchange need not exist
+            visit(node, name.equals(first), delays);
+        }
+    }
+
+    private void visit(Node node, boolean isFirst, boolean isLate) {
+        Exchange exchange = node.exchange;
+        boolean delays = isLate || exchange.type() == ExchangeType.DELAYED_MESSAGE;
+        if (exchange.type() == ExchangeType.RECENT_HISTORY) {
+            remembering.add(exchange.name());
+        }
+        List<Binding> matched = new ArrayList<>();
+        node.matching.match(routingKey, properties, matched::add);
+        if (isFirst) {
+            for (Binding binding : matched) {
+                if (binding.isFilter(exchange.matching())) {
+                    byFilter.add(binding.destination());
+                }
+            }
+        }
+        if (!exchange.matching().picksOne()) {
+            more.forEach(key -> node.matching.match(key, properties, matched::add));
+        }
+        for (Binding binding : matched) {
+            if (binding.toQueue()) {
+                add(binding.destination(), delays);
+            } else {
+                enter(binding.destination(), delays);
+            }
+        }
+        String alternate = node.alternate;
+        if (matched.isEmpty() && alternate != null) {
+            enter(alternate, delays);
+        }
+    }
+
+    private void toQueue(String name, boolean filter, boolean delays) {
+        if (allQueues.contains(name)) {
+            add(name, delays);
+            if (filter) {
+                byFilter.add(name);
+            }
+        }
+    }
+
+    private void add(String queue, boolean delays) {
+        if (queues.add(queue) && delays) {
+            delayed.add(queue);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.kafka.session;
+
+import io.mortise.spi.protocol.ConnectedClient.Activity;
+import io.mortise.spi.protocol.ConnectedClient.Source;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Information from a client's requests, kept for the administration API. Stores at most one
+ * reference per request and does no work per message. Confined to the event loop.
+ */
+public final class ClientInfo {
+    private String software = "";
+    private String group = "";
+    private Fetched fetched = List::of;
+
+    /** The targets of a fetch request. */
+    public interface Fetched {
+        /** Returns the fetched topics with their partitions and offsets. */
+        List<Source> sources();
+    }
+
+    /** Records the client library that ApiVersions reports (KIP-511). */
+    public void software(String name, String version) {
+        software = (name + " " + version).strip();
+    }
+
+    /** Records the client's group. An empty id means that it has left the group. */
+    public void group(String id) {
+        group = id;
+    }
+
+    /** Records the targets of the client's latest fetch. */
+    public void fetches(Fetched targets) {
+        fetched = targets;
+    }
+
+    /**
+     * Returns the client's activity. No messages are in flight, because Kafka consumers track their
+     * own positions.
+     */
+    Activity activity(int requests) {
+        List<Source> sources = new ArrayList<>();
+        if (!group.isEmpty()) {
+            sources.add(new Source(group, "consumer group"));
+        }
+        sources.addAll(fetched.sources());
+        Map<String, String> details = new LinkedHashMap<>();
+        if (!software.isEmpty()) {
+            details.put("software", software);
+        }
+        details.put("requests under way", Integer.toString(requests));
+        return new Activity(sources, 0, details, null);
+    }
+}

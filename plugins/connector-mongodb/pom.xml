@@ -18,10 +18,14 @@
     <description>MongoDB: sink and source.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson com.mongodb org.bson</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson com.mongodb org.bson</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
         <dependency>
             <groupId>org.mongodb</groupId>
             <artifactId>mongodb-driver-sync</artifactId>

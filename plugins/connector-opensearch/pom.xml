@@ -18,10 +18,14 @@
     <description>OpenSearch and Elasticsearch: bulk sink.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>

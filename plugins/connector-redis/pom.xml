@@ -18,10 +18,14 @@
     <description>Redis: streams, hashes, channels.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson redis.clients.jedis</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson redis.clients.jedis</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
         <dependency>
             <groupId>redis.clients</groupId>
             <artifactId>jedis</artifactId>

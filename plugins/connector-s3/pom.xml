@@ -18,12 +18,16 @@
     <description>Objects in S3: sink.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson software.amazon.awssdk org.apache.parquet io.airlift.compress</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson software.amazon.awssdk org.apache.parquet io.airlift.compress</mortise.architecture.libraries>
         <!-- Not on the class path of the tests, because it is not in the bundle. Read by Surefire and by tests/runner. -->
         <maven.test.dependency.excludes>org.apache.hadoop:hadoop-client-api</maven.test.dependency.excludes>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>s3</artifactId>

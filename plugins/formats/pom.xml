@@ -18,10 +18,14 @@
     <description>Avro, Protobuf and JSON Schema for the records of all connectors.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.avro com.google.protobuf com.networknt.schema</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson org.apache.avro com.google.protobuf com.networknt.schema</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>

@@ -208,7 +208,8 @@ final class ConsumeCommand extends BrokerCommand {
     private JsonNode newest(ControlClient broker, long count) {
         if (count > 10_000) {
             throw CommandFailure.misused(
-                    "at most 10000 of the newest messages can be shown; for more, use --since or --from-beginning");
+                    "at most 10000 of the newest messages can be shown; for more, use --since or"
+                            + " --from-beginning");
         }
         return count == 0
                 ? broker.get(request("end", 0))
@@ -265,7 +266,8 @@ final class ConsumeCommand extends BrokerCommand {
             }
         }
         if (out.checkError()) {
-            throw CommandFailure.refused("cannot write to standard output; it may have been closed");
+            throw CommandFailure.refused(
+                    "cannot write to standard output; it may have been closed");
         }
     }
 

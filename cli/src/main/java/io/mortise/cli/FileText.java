@@ -35,8 +35,8 @@ final class FileText {
             }
             throw CommandFailure.misused(
                     file
-                            + " is UTF-16 text without a byte order mark, or is not text: save it as"
-                            + " UTF-8");
+                            + " is UTF-16 text without a byte order mark, or is not text: save it"
+                            + " as UTF-8");
         } catch (CharacterCodingException malformed) {
             long line = 1;
             for (int i = 0; i < in.position(); i++) {

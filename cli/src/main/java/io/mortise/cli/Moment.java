@@ -13,7 +13,8 @@ import java.time.OffsetDateTime;
 final class Moment {
     /** The part of an error message that describes the accepted time formats. */
     static final String EXPECTED =
-            "neither a time such as 2026-12-19T18:00:00Z nor a relative time such as 90s, 10m, 2h, 7d";
+            "neither a time such as 2026-12-19T18:00:00Z nor a relative time such as 90s, 10m, 2h,"
+                    + " 7d";
 
     private Moment() {}
 

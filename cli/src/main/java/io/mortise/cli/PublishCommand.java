@@ -250,12 +250,14 @@ final class PublishCommand extends BrokerCommand {
         try {
             read = ControlClient.MAPPER.readTree(line);
         } catch (JsonProcessingException wrong) {
-            throw CommandFailure.misused("an input line is not valid JSON: " + wrong.getOriginalMessage());
+            throw CommandFailure.misused(
+                    "an input line is not valid JSON: " + wrong.getOriginalMessage());
         } catch (IOException impossible) {
             throw new java.io.UncheckedIOException(impossible);
         }
         if (!read.has("value") && !read.has("valueBase64")) {
-            throw CommandFailure.misused("an input line is not a JSON object with a member 'value'");
+            throw CommandFailure.misused(
+                    "an input line is not a JSON object with a member 'value'");
         }
         for (String member : List.of("key", "keyBase64", "value", "valueBase64")) {
             boolean own = member.startsWith("key") && key != null;

@@ -54,7 +54,9 @@ final class SettingsDocument {
             throw CommandFailure.misused(file + " is empty");
         }
         if (text.stripLeading().startsWith("```")) {
-            throw fault(1, "``` is a Markdown code fence, not part of the settings: remove these lines");
+            throw fault(
+                    1,
+                    "``` is a Markdown code fence, not part of the settings: remove these lines");
         }
         if (!yaml && (name.endsWith(".properties") || PROPERTY.matcher(text).matches())) {
             return properties(text);
@@ -76,7 +78,8 @@ final class SettingsDocument {
                                     : " does not contain settings of the form 'key: value'")
                             + (text.indexOf('\u00A0') < 0
                                     ? ""
-                                    : "; it contains non-breaking spaces (U+00A0): replace them with ordinary spaces"));
+                                    : "; it contains non-breaking spaces (U+00A0): replace them"
+                                            + " with ordinary spaces"));
         } catch (JsonProcessingException malformed) {
             throw json ? noJson(malformed) : noYaml(malformed);
         } catch (IOException failed) {
@@ -172,7 +175,9 @@ final class SettingsDocument {
                                     file
                                             + ": '"
                                             + key
-                                            + "' has a quoted value, but a properties file treats quotes as part of the value: remove them, or use YAML if they are intended");
+                                            + "' has a quoted value, but a properties file treats"
+                                            + " quotes as part of the value: remove them, or use"
+                                            + " YAML if they are intended");
                         }
                         object.put(key.toString(), value.toString());
                         return value;
@@ -182,7 +187,9 @@ final class SettingsDocument {
             properties.load(new StringReader(text));
         } catch (IllegalArgumentException malformed) {
             throw CommandFailure.misused(
-                    file + ": a \\u must be followed by four hexadecimal digits; a backslash is written \\\\");
+                    file
+                            + ": a \\u must be followed by four hexadecimal digits; a backslash is"
+                            + " written \\\\");
         } catch (IOException failed) {
             throw CommandFailure.unreadable(file, failed);
         }

@@ -93,7 +93,8 @@ final class UserCommands {
         @Override
         void run(ControlClient broker) {
             if (generate && stdin) {
-                throw CommandFailure.misused("--generate and --password-stdin cannot be used together");
+                throw CommandFailure.misused(
+                        "--generate and --password-stdin cannot be used together");
             }
             var body = ControlClient.MAPPER.createObjectNode();
             if (generate) {

@@ -132,7 +132,8 @@ final class ConnectorFileTest {
         refused("x: 1\ny: 2\nx: 3").hasMessageContaining("line 3: 'x' is given twice");
         refused("x=1\nx=2").hasMessageContaining("'x' is given twice");
         refused("a.b: 1\na: {b: 2}").hasMessageContaining("'a.b' is given twice");
-        refused("a:\n\tb: 1").hasMessageContaining("line 2: found a tab where YAML allows only spaces");
+        refused("a:\n\tb: 1")
+                .hasMessageContaining("line 2: found a tab where YAML allows only spaces");
         refused("keys: ['a,b', c]").hasMessageContaining("a comma separates items");
         refused("keys: [{a: b}]").hasMessageContaining("'keys' must be one value, or a list");
         refused("{\"x\": 1,\ny}").hasMessageContaining("line 2: invalid JSON");

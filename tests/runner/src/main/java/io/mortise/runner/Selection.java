@@ -145,7 +145,7 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
         boolean library = !hasPluginDescriptor(changed);
         List<String> keywords =
                 dependants.stream()
-                        .filter(it -> it.equals(changed) || (library && isProtocol(it)))
+                        .filter(it -> it.equals(changed) || (library && isProtocolOrConnector(it)))
                         .map(Selection::keyword)
                         .toList();
         List<String> fixtures = fixturesThatName(changed, modules);
@@ -175,8 +175,8 @@ record Selection(List<BuiltModule> checked, List<TestClass> tests) {
                 module.folder().resolve("src/main/resources/META-INF/mortise/plugin.json"));
     }
 
-    private static boolean isProtocol(BuiltModule module) {
-        return module.name().startsWith("plugins/protocol-");
+    private static boolean isProtocolOrConnector(BuiltModule module) {
+        return module.name().matches("plugins/(protocol|connector)-.*");
     }
 
     /** Returns "mqtt" for protocol-mqtt. Connectors keep their prefix, as some share that word. */

@@ -26,7 +26,8 @@ record Room(String folder, String root, List<String> mayUse) {
     private static final String SLF4J = "org.slf4j.";
     private static final String NETTY = "io.netty.";
     private static final String JACKSON = "com.fasterxml.jackson.";
-    private static final String CONNECTIONS = "io.mortise.connections.";
+    private static final List<String> OWN_LIBRARIES =
+            List.of("io.mortise.connections.", "io.mortise.mapping.");
     private static final List<String> FORBIDDEN =
             List.of("io.mortise.", "org.osgi.", "org.apache.felix.");
 
@@ -97,7 +98,7 @@ record Room(String folder, String root, List<String> mayUse) {
                         .toList();
         assertThat(libraries)
                 .as("the libraries of %s", name)
-                .filteredOn(it -> !it.equals(CONNECTIONS))
+                .filteredOn(it -> !OWN_LIBRARIES.contains(it))
                 .noneMatch(it -> FORBIDDEN.stream().anyMatch(other -> overlap(it, other)));
         String root = "io.mortise." + name.replaceFirst("-", ".").replace("-", "");
         return new Room(

@@ -100,7 +100,8 @@ final class SinkTopics {
     boolean selects(String name) {
         return pattern == null
                 ? definition.topics().contains(name)
-                : pattern.matcher(name).matches() && !name.equals(DeadLetterWriter.topic(definition));
+                : pattern.matcher(name).matches()
+                        && !name.equals(DeadLetterWriter.topic(definition));
     }
 
     /** Returns the named topic, or null if it does not exist. */

@@ -88,7 +88,8 @@ final class SourceTopics {
      * @throws MisfitException if no partition can accept the record
      * @throws RefusedException if the partition cannot be determined at present
      */
-    TransactionalPartition place(SourceRecord record) throws UnroutableRecordException, InterruptedException {
+    TransactionalPartition place(SourceRecord record)
+            throws UnroutableRecordException, InterruptedException {
         Topic topic = last;
         if (topic == null || !topic.name().equals(record.topic())) {
             topic = topic(record.topic());

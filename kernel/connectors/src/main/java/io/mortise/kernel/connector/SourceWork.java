@@ -4,8 +4,8 @@ package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.SourceTopics.UnroutableRecordException;
 import io.mortise.kernel.connector.convert.Conversion;
-import io.mortise.kernel.connector.convert.Stage;
 import io.mortise.kernel.connector.convert.RecordConversionException;
+import io.mortise.kernel.connector.convert.Stage;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.position.Transaction;

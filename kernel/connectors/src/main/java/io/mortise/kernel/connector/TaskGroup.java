@@ -107,7 +107,8 @@ final class TaskGroup implements AutoCloseable {
     /** Creates the thread of a task. */
     TaskThread thread(int index) {
         String name = "Connector " + definition.name() + (count == 1 ? "" : " task " + index);
-        return new TaskThread(name, plugin, RetryPolicy.of(settings.broker()), settings.redaction());
+        return new TaskThread(
+                name, plugin, RetryPolicy.of(settings.broker()), settings.redaction());
     }
 
     /** Creates the counters of a task. */

@@ -44,7 +44,8 @@ final class DeadLetterWriterTest {
                                 "errors.tolerance",
                                 "all"),
                         false);
-        DeadLetterWriter letters = new DeadLetterWriter(definition, "dead", topics, "t"::equals, 0, "Sink");
+        DeadLetterWriter letters =
+                new DeadLetterWriter(definition, "dead", topics, "t"::equals, 0, "Sink");
         var record = new SinkRecord("t", "t", 0, 7, 1, new byte[] {1}, new byte[] {2}, List.of());
         var kept =
                 CompletableFuture.runAsync(

@@ -97,7 +97,8 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
      * @param from the position before that record, or the feed's own position if the record is
      *     offered before it is durable
      */
-    public static CatchUpReader leaving(Receiver taker, Feed feed, LogPosition from, long qos0Next) {
+    public static CatchUpReader leaving(
+            Receiver taker, Feed feed, LogPosition from, long qos0Next) {
         return new CatchUpReader(taker, feed, feed.fork(from), qos0Next);
     }
 
@@ -206,7 +207,10 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         return order.inTransaction() || next() == feed.committed() && feed.inTransaction();
     }
 
-    /** Returns true while a read is in progress. {@link Receiver#proceed} is called when it completes. */
+    /**
+     * Returns true while a read is in progress. {@link Receiver#proceed} is called when it
+     * completes.
+     */
     @Override
     public boolean reading() {
         return asking || cursor.reading();

@@ -443,7 +443,8 @@ public final class Feed implements LogCursor.Reader {
 
         @Override
         @Nullable FetchedBatches read() {
-            boolean waitsForVisible = cursor.reading() || order.isRewound() || sequenced == durableOnly;
+            boolean waitsForVisible =
+                    cursor.reading() || order.isRewound() || sequenced == durableOnly;
             return waitsForVisible
                     ? null
                     : owner.reader()

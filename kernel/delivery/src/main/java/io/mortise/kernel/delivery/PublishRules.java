@@ -50,7 +50,8 @@ public final class PublishRules {
      * Returns a refusal if the address is invalid or the client may not write to it, otherwise
      * null.
      */
-    static @Nullable Refusal address(DeliveryServices services, PublishingClient who, Address address) {
+    static @Nullable Refusal address(
+            DeliveryServices services, PublishingClient who, Address address) {
         byte[] bytes = address.bytes();
         if (!AddressText.legal(bytes, 0, bytes.length)) {
             return new Refusal(
@@ -143,7 +144,8 @@ public final class PublishRules {
     }
 
     /** Returns a refusal if the client may not create the topic, otherwise null. */
-    static @Nullable Refusal creation(DeliveryServices services, PublishingClient who, String name) {
+    static @Nullable Refusal creation(
+            DeliveryServices services, PublishingClient who, String name) {
         return allowed(services, who, Operation.CREATE, name)
                 ? null
                 : new Refusal(

@@ -196,7 +196,9 @@ public final class RecordView implements StoredMessage {
         return out;
     }
 
-    /** Returns the offset that the record had before {@link #toSingleRecordBatch} first copied it. */
+    /**
+     * Returns the offset that the record had before {@link #toSingleRecordBatch} first copied it.
+     */
     public long originalOffset() {
         ByteBuf original = reserved(ORIGINAL_OFFSET);
         return original == null ? offset : original.getLong(0);

@@ -14,7 +14,8 @@ public final class SubscriberFilter {
     private final AddressFilter filter;
     private final @Nullable Subscription subscription;
 
-    SubscriberFilter(Subscriber subscriber, AddressFilter filter, @Nullable Subscription subscription) {
+    SubscriberFilter(
+            Subscriber subscriber, AddressFilter filter, @Nullable Subscription subscription) {
         this.subscriber = subscriber;
         this.filter = filter;
         this.subscription = subscription;

@@ -354,7 +354,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         }
         warned = false;
         var log = new HeldLog(read.partition(), read.epoch(), serialExecutor, _ -> readAgain());
-        var now = new HeldMessageStore(services, producerIds, serialExecutor, read.partition(), log, read.state());
+        var now =
+                new HeldMessageStore(
+                        services, producerIds, serialExecutor, read.partition(), log, read.state());
         holding = now;
         now.start();
         while (!waiting.isEmpty() && holding != null) {

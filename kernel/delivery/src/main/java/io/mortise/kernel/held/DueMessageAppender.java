@@ -27,7 +27,8 @@ import java.util.Map;
 /**
  * Appends due messages to one partition as an idempotent producer, one batch at a time. The
  * producer id and sequence number of a batch are durable before it is appended, so the partition
- * detects a duplicate after a crash. Confined to the serial executor of its {@link HeldMessageStore}.
+ * detects a duplicate after a crash. Confined to the serial executor of its {@link
+ * HeldMessageStore}.
  */
 final class DueMessageAppender {
     private static final Logger LOG = LoggerFactory.getLogger(DueMessageAppender.class);
@@ -56,7 +57,8 @@ final class DueMessageAppender {
     private int sequence;
     private boolean warned;
 
-    DueMessageAppender(HeldMessageStore holding, DueMessageScheduler outlets, PartitionKey partition) {
+    DueMessageAppender(
+            HeldMessageStore holding, DueMessageScheduler outlets, PartitionKey partition) {
         this.holding = holding;
         this.outlets = outlets;
         this.partition = partition;

@@ -16,9 +16,10 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Schedules each {@link DueMessageAppender}: it runs when its first message is due and the batches of other
- * outlets leave enough memory. Outlets run in turn, so a partition with millions of due messages
- * does not starve the others. Confined to the serial executor of its {@link HeldMessageStore}.
+ * Schedules each {@link DueMessageAppender}: it runs when its first message is due and the batches
+ * of other outlets leave enough memory. Outlets run in turn, so a partition with millions of due
+ * messages does not starve the others. Confined to the serial executor of its {@link
+ * HeldMessageStore}.
  */
 final class DueMessageScheduler {
     /** The maximum wait before the wall clock is read again, in case it was adjusted. */
@@ -57,7 +58,8 @@ final class DueMessageScheduler {
     }
 
     DueMessageAppender of(PartitionKey partition) {
-        return byPartition.computeIfAbsent(partition, key -> new DueMessageAppender(holding, this, key));
+        return byPartition.computeIfAbsent(
+                partition, key -> new DueMessageAppender(holding, this, key));
     }
 
     /** Reschedules a partition that may have a new earliest due time. */
@@ -92,7 +94,10 @@ final class DueMessageScheduler {
         }
     }
 
-    /** Calls {@link DueMessageAppender#proceed} when memory is available, in the order of the requests. */
+    /**
+     * Calls {@link DueMessageAppender#proceed} when memory is available, in the order of the
+     * requests.
+     */
     void awaitRoom(DueMessageAppender outlet) {
         waitingForRoom.add(outlet);
         admit();

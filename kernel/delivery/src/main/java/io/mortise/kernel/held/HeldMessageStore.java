@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 
 /**
  * Manages the held messages from one replay of their log until the log fails or the broker stops.
- * Writes changes to the log, and passes due messages to the {@link DueMessageAppender} of their partition.
- * Confined to one serial executor.
+ * Writes changes to the log, and passes due messages to the {@link DueMessageAppender} of their
+ * partition. Confined to one serial executor.
  */
 final class HeldMessageStore {
     private static final int REMEMBERED_NUMBERS = 8;
@@ -318,12 +318,14 @@ final class HeldMessageStore {
     <T> void then(CompletionStage<T> stage, Consumer<T> next, Runnable onFailure) {
         stage.whenComplete(
                 (value, failed) ->
-                        serialExecutor.execute(failed == null ? () -> next.accept(value) : onFailure));
+                        serialExecutor.execute(
+                                failed == null ? () -> next.accept(value) : onFailure));
     }
 
     void later(Runnable task, long millis) {
         services.scheduler()
-                .schedule(() -> serialExecutor.execute(task), TimeUnit.MILLISECONDS.toNanos(millis));
+                .schedule(
+                        () -> serialExecutor.execute(task), TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
     /** Returns the serial executor, which discards tasks once this object is closed. */

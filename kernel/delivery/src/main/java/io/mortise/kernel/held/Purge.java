@@ -33,7 +33,8 @@ final class Purge {
     }
 
     /** Completes with the number of dropped messages when their deletion is durable. */
-    static CompletableFuture<Long> run(HeldMessageStore holding, TopicId topic, Predicate<Entry> selected) {
+    static CompletableFuture<Long> run(
+            HeldMessageStore holding, TopicId topic, Predicate<Entry> selected) {
         var purge = new Purge(holding, topic, selected);
         purge.step();
         return purge.result;

@@ -297,7 +297,9 @@ final class OffloadedStates<V> {
                 changes.delete(key, was);
                 return;
             }
-            var row = new StateIndex.Row(true, codec.mustStayInMemory(state), codec.deadlineMillis(state));
+            var row =
+                    new StateIndex.Row(
+                            true, codec.mustStayInMemory(state), codec.deadlineMillis(state));
             ByteBuf whole = Unpooled.buffer();
             codec.encode(key, state, whole);
             after.put(key, row);
@@ -402,7 +404,11 @@ final class OffloadedStates<V> {
     }
 
     private void noted(
-            StateLog.Shard<V> shard, ShardTracker shelf, String key, StateIndex.Row row, boolean written) {
+            StateLog.Shard<V> shard,
+            ShardTracker shelf,
+            String key,
+            StateIndex.Row row,
+            boolean written) {
         if (!written) {
             shelf.dirty.put(key, row); // restore the old row, because the snapshot was not written
             return;

@@ -146,7 +146,8 @@ final class ActiveMessages extends MessageSource {
             }
         }
         boolean first = live && atOnce() && !over(record, AT_ONCE_MILLIS);
-        boolean atOnce = first && (order == null || order.isDeliverable(record)) && hand(null, record);
+        boolean atOnce =
+                first && (order == null || order.isDeliverable(record)) && hand(null, record);
         if (!atOnce && over(record, 0)) {
             die(record.offset(), DeathReason.EXPIRED);
         } else if (!atOnce) {

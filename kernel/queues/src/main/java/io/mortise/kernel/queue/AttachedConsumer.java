@@ -385,7 +385,8 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         DeliveryBatch deliveryBatch = filling;
         if (deliveryBatch == null) {
             deliveryBatch =
-                    new DeliveryBatch(refusals, lastTag + 1, queue.executor().delivery().nowMillis());
+                    new DeliveryBatch(
+                            refusals, lastTag + 1, queue.executor().delivery().nowMillis());
             filling = deliveryBatch;
         }
         if (reserved != null) {

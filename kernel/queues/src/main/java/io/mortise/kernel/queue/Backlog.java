@@ -196,8 +196,8 @@ final class Backlog {
     }
 
     /**
-     * Returns true if the partition is stored as idle but no longer is, so that an {@link IdleCheckpoint}
-     * would skip its messages.
+     * Returns true if the partition is stored as idle but no longer is, so that an {@link
+     * IdleCheckpoint} would skip its messages.
      */
     boolean wokeUp() {
         return changes.idle() && !idle();

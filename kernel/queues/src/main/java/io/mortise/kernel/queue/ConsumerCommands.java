@@ -23,7 +23,10 @@ final class ConsumerCommands {
         FAIL,
         /** Rejects the message with the given tag. */
         REJECT,
-        /** Reserves the messages of {@link ConsumerEndpoint#nextReservation}. The argument is unused. */
+        /**
+         * Reserves the messages of {@link ConsumerEndpoint#nextReservation}. The argument is
+         * unused.
+         */
         RESERVE,
         /** Sets the duration in milliseconds for the next renewal or lease. */
         RENEW_FOR,

@@ -147,7 +147,7 @@ final class DeadLetters extends MessageSource {
     boolean take(ReadyQueue from, RecordView record, boolean hands) {
         if (hands && queue().dispatcher().mayHaveExpiredBefore(record)) {
             queue().dispatcher().scheduleDispatch();
-            dispatcher().goOnAfterPause();
+            dispatcher().resumeAfterPause();
             return false;
         }
         boolean taken = hands && dispatcher().consumers().hand(this, record);

@@ -94,7 +94,7 @@ final class Dispatcher {
     }
 
     /** Schedules a dispatch run after a short pause. */
-    void goOnAfterPause() {
+    void resumeAfterPause() {
         if (!pausing) {
             pausing = true;
             queue.executor()

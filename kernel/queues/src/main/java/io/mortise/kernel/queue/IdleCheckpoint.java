@@ -18,9 +18,9 @@ import java.util.Map;
 
 /**
  * A shared checkpoint of the read positions of idle queues, which limits how much recovery has to
- * read again. It is written periodically for all queues of one {@link QueueExecutor} whose state is in
- * the same shard. A queue that is no longer idle records that first, in the same log, so a backup
- * is consistent too. Confined to the executor of those queues.
+ * read again. It is written periodically for all queues of one {@link QueueExecutor} whose state is
+ * in the same shard. A queue that is no longer idle records that first, in the same log, so a
+ * backup is consistent too. Confined to the executor of those queues.
  */
 final class IdleCheckpoint {
     /** The number of new records in a partition that justifies a new checkpoint. */

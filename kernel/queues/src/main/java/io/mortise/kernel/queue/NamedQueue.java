@@ -68,7 +68,8 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     private void checkCaughtUp(long pauseNanos, CompletableFuture<Void> done) {
         if (reader.backlogs().anyBehind() && pauseNanos <= LAST_CHECK_NANOS) {
-            reader.executor().later(() -> checkCaughtUp(pauseNanos + pauseNanos / 2, done), pauseNanos);
+            reader.executor()
+                    .later(() -> checkCaughtUp(pauseNanos + pauseNanos / 2, done), pauseNanos);
         } else {
             reader.rest();
             done.complete(null);

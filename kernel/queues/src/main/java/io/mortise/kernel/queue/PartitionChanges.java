@@ -84,7 +84,8 @@ final class PartitionChanges {
     }
 
     /**
-     * Returns true if the partition was last written as idle, so that the {@link IdleCheckpoint} applies.
+     * Returns true if the partition was last written as idle, so that the {@link IdleCheckpoint}
+     * applies.
      */
     boolean idle() {
         return idle;

@@ -304,7 +304,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                 case WHOLE_WITHIN -> queue.places.put(partition, readPlace(in.readLong(), in));
                 case CHANGES ->
                         applyChanges(
-                                queue.places.computeIfAbsent(partition, any -> new PartitionState()), in);
+                                queue.places.computeIfAbsent(
+                                        partition, any -> new PartitionState()),
+                                in);
                 case GONE -> queue.places.remove(partition);
                 case IDLE -> queue.places.put(partition, readIdle(in));
                 default ->

@@ -64,7 +64,8 @@ final class QueueExecutor {
     private final Set<QueuedMessage> reserved = new HashSet<>();
     private final TenantId tenant;
     private final StateLog<QueueRecord> log;
-    private final Map<StateLog.Shard<QueueRecord>, IdleCheckpoint> idleMarks = new ConcurrentHashMap<>();
+    private final Map<StateLog.Shard<QueueRecord>, IdleCheckpoint> idleMarks =
+            new ConcurrentHashMap<>();
     private final QueueCounters counters;
     private final Consumer<String> freed;
 

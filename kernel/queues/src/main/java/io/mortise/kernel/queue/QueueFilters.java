@@ -3,12 +3,12 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.SubscriberFilter;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.SubscriberFilter;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.spi.broker.AddressFilter;
@@ -29,8 +29,8 @@ import java.util.Set;
 
 /**
  * The filters of one queue. Feeds offer the matching records, and a record belongs to the queue if
- * the filter existed when it was published. Confined to the queue's executor ({@link QueueExecutor}).
- * Only {@link #list} may be called from other threads.
+ * the filter existed when it was published. Confined to the queue's executor ({@link
+ * QueueExecutor}). Only {@link #list} may be called from other threads.
  */
 final class QueueFilters {
     private final QueueReader queue;

@@ -207,7 +207,10 @@ final class QueueReader implements CatchUpReader.Receiver {
      * @param everything a filter that matches every address of the topic
      * @param wanted the start offset of each partition, by index
      */
-    void begin(AddressFilter everything, Map<Integer, Long> wanted, QueueStateWriter.Confirmation then) {
+    void begin(
+            AddressFilter everything,
+            Map<Integer, Long> wanted,
+            QueueStateWriter.Confirmation then) {
         join();
         filters.resume(List.of(everything.text()));
         for (Feed feed : filters.feeds()) {
@@ -555,7 +558,8 @@ final class QueueReader implements CatchUpReader.Receiver {
         limits().change(options);
         dispatcher().consumers().change(was.options(), options);
         if (deadLetterDispatcher != null) {
-            deadLetterDispatcher.consumers()
+            deadLetterDispatcher
+                    .consumers()
                     .change(
                             was.options().withSingleActiveConsumer(false),
                             options.withSingleActiveConsumer(false));
@@ -597,8 +601,8 @@ final class QueueReader implements CatchUpReader.Receiver {
     }
 
     /**
-     * Stores the partitions that are no longer idle, before an {@link IdleCheckpoint} advances past their
-     * messages.
+     * Stores the partitions that are no longer idle, before an {@link IdleCheckpoint} advances past
+     * their messages.
      */
     void noteWoken() {
         for (Backlog each : backlogs.busy()) {

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 
 /**
- * The state log's in-memory entry for one queue or one {@link IdleCheckpoint}. It holds a queue's full
- * state until the queue is resumed, and afterwards only its change numbers. Guarded by its shard's
- * lock.
+ * The state log's in-memory entry for one queue or one {@link IdleCheckpoint}. It holds a queue's
+ * full state until the queue is resumed, and afterwards only its change numbers. Guarded by its
+ * shard's lock.
  */
 final class QueueRecord extends IncrementalState {
     private final Map<PartitionKey, Long> mark;

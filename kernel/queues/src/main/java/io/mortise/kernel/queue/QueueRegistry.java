@@ -210,7 +210,8 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     }
 
     private NamedQueue make(String key, QueueSpec spec, @Nullable QueueSource source) {
-        ExecutorKey at = new ExecutorKey(spec.tenant(), log.shard(key).index % EXECUTORS_PER_TENANT);
+        ExecutorKey at =
+                new ExecutorKey(spec.tenant(), log.shard(key).index % EXECUTORS_PER_TENANT);
         QueueExecutor lane =
                 lanes.computeIfAbsent(
                         at,

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Protects the records that the queues of one {@link QueueExecutor} still need from retention, with one
- * hold per partition that is advanced periodically. Confined to the executor of those queues,
+ * Protects the records that the queues of one {@link QueueExecutor} still need from retention, with
+ * one hold per partition that is advanced periodically. Confined to the executor of those queues,
  * except for {@link #leaves}.
  */
 final class QueueRetentionHolds implements RetentionHold.Holder {

@@ -13,7 +13,8 @@ import io.mortise.spi.broker.Partition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's read position in one partition. Confined to the queue's executor ({@link QueueExecutor}).
+ * A queue's read position in one partition. Confined to the queue's executor ({@link
+ * QueueExecutor}).
  */
 final class ReadPosition {
     private final QueueReader queue;

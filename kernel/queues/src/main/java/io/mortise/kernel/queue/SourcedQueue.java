@@ -209,7 +209,8 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
 
     @Override
     public void interruptLeases() {
-        reader().executor().execute(() -> reader().backlogs().busy().forEach(SourcedQueue::interrupt));
+        reader().executor()
+                .execute(() -> reader().backlogs().busy().forEach(SourcedQueue::interrupt));
     }
 
     private static void interrupt(Backlog backlog) {

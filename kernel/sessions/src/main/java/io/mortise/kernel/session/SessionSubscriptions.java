@@ -3,11 +3,11 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.SubscriberFilter;
 import io.mortise.kernel.delivery.ClientSubscriber;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.SubscriberFilter;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;
@@ -170,6 +170,9 @@ final class SessionSubscriptions {
 
     /** Returns the current subscriptions, in no particular order. */
     List<Subscription> all() {
-        return bounds.values().stream().map(SubscriberFilter::subscription).filter(Objects::nonNull).toList();
+        return bounds.values().stream()
+                .map(SubscriberFilter::subscription)
+                .filter(Objects::nonNull)
+                .toList();
     }
 }

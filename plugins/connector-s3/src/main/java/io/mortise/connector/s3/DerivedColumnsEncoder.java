@@ -7,6 +7,7 @@ import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.BINARY;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
@@ -112,7 +113,7 @@ final class DerivedColumnsEncoder implements ObjectFormat.Encoder {
         JsonNode value;
         try {
             value = RecordValues.object(record);
-        } catch (UnfitException hasNoFields) {
+        } catch (RecordMappingException hasNoFields) {
             return;
         }
         FieldTypes declared = types.read(record.headers());
@@ -120,7 +121,7 @@ final class DerivedColumnsEncoder implements ObjectFormat.Encoder {
         for (ParquetColumn column : columns) {
             try {
                 row.add(column.cell(value, declared));
-            } catch (UnfitException e) {
+            } catch (RecordMappingException e) {
                 row.add(null);
                 omitted.add(column.type().getName());
             }

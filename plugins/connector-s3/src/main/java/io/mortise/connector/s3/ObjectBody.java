@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.s3;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.SinkRecord;
 
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class ObjectBody {
         this.encoder = encoder;
     }
 
-    void add(SinkRecord record) throws UnfitException, IOException {
+    void add(SinkRecord record) throws RecordMappingException, IOException {
         plainBytes += encoder.add(record);
         records++;
         nextOffset = record.offset() + 1;

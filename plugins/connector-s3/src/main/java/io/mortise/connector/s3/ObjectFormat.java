@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.s3;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,9 @@ interface ObjectFormat {
          * Adds a record.
          *
          * @return its bytes before compression
-         * @throws UnfitException nothing of it was added
+         * @throws RecordMappingException nothing of it was added
          */
-        long add(SinkRecord record) throws UnfitException, IOException;
+        long add(SinkRecord record) throws RecordMappingException, IOException;
 
         /** All bytes; called once. */
         byte[] finish() throws IOException;

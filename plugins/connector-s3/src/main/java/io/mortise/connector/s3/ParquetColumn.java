@@ -18,6 +18,7 @@ import static org.apache.parquet.schema.Types.optional;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 
@@ -171,10 +172,10 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
     }
 
     /** Its cell in the row of a JSON object. */
-    @Nullable Object cell(JsonNode value, FieldTypes types) throws UnfitException {
+    @Nullable Object cell(JsonNode value, FieldTypes types) throws RecordMappingException {
         FieldType declared = types.topLevel().get(type.getName());
         if (declared != null && declared.unchanged()) {
-            throw new UnfitException(
+            throw new RecordMappingException(
                     "the update does not contain the unchanged value of "
                             + type.getName()
                             + "; set REPLICA IDENTITY FULL on the source table");
@@ -183,7 +184,8 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
         try {
             return member == null || member.isNull() ? null : convert(member, declared);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException unfit) {
-            throw new UnfitException("its member " + type.getName() + " does not fit " + typeName);
+            throw new RecordMappingException(
+                    "its member " + type.getName() + " does not fit " + typeName);
         }
     }
 

@@ -4,6 +4,7 @@ package io.mortise.connector.s3;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -80,7 +81,7 @@ final class ParquetFormat implements ObjectFormat {
         var file = new ParquetFile(schema, compressor);
         return new Encoder() {
             @Override
-            public long add(SinkRecord record) throws UnfitException {
+            public long add(SinkRecord record) throws RecordMappingException {
                 return file.add(row(record));
             }
 
@@ -91,7 +92,7 @@ final class ParquetFormat implements ObjectFormat {
         };
     }
 
-    private List<@Nullable Object> row(SinkRecord record) throws UnfitException {
+    private List<@Nullable Object> row(SinkRecord record) throws RecordMappingException {
         List<@Nullable Object> row = new ArrayList<>(schema.getFieldCount());
         JsonNode value = RecordValues.object(record);
         FieldTypes declared = types.read(record.headers());

@@ -13,6 +13,9 @@ import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 
+import io.mortise.mapping.RecordMappingException;
+import io.mortise.mapping.StrictUtf8;
+import io.mortise.mapping.VerbatimJson;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
@@ -70,7 +73,7 @@ final class RecordLines implements ObjectFormat {
         to.write(head());
         return new Encoder() {
             @Override
-            public long add(SinkRecord record) throws UnfitException, IOException {
+            public long add(SinkRecord record) throws RecordMappingException, IOException {
                 byte[] added = line(record);
                 to.write(added);
                 return added.length;
@@ -93,7 +96,7 @@ final class RecordLines implements ObjectFormat {
     }
 
     /** The line of a record. */
-    private byte[] line(SinkRecord record) throws UnfitException, IOException {
+    private byte[] line(SinkRecord record) throws RecordMappingException, IOException {
         line.reset();
         try {
             switch (format) {
@@ -113,11 +116,12 @@ final class RecordLines implements ObjectFormat {
     }
 
     /** Copies a value without its white space. Numbers keep their text. */
-    private static void copy(byte[] value, JsonGenerator to) throws IOException, UnfitException {
+    private static void copy(byte[] value, JsonGenerator to)
+            throws IOException, RecordMappingException {
         try (JsonParser parser = StrictUtf8.parser(JSON, value)) {
             JsonToken first = parser.nextToken();
             if (first == null) {
-                throw new UnfitException("its value is empty, which is no JSON");
+                throw new RecordMappingException("its value is empty, which is no JSON");
             }
             do {
                 if (parser.currentToken().isNumeric()) {
@@ -127,7 +131,7 @@ final class RecordLines implements ObjectFormat {
                 }
             } while (!parser.getParsingContext().inRoot() && parser.nextToken() != null);
             if (parser.nextToken() != null) {
-                throw new UnfitException("its value goes on behind its end");
+                throw new RecordMappingException("its value goes on behind its end");
             }
         }
     }
@@ -140,7 +144,7 @@ final class RecordLines implements ObjectFormat {
         return number;
     }
 
-    private void envelope(SinkRecord record) throws IOException, UnfitException {
+    private void envelope(SinkRecord record) throws IOException, RecordMappingException {
         try (JsonGenerator to = JSON.createGenerator(line)) {
             to.writeStartObject();
             to.writeStringField("topic", record.topic());
@@ -184,7 +188,7 @@ final class RecordLines implements ObjectFormat {
         }
     }
 
-    private byte[] row(SinkRecord record) throws IOException, UnfitException {
+    private byte[] row(SinkRecord record) throws IOException, RecordMappingException {
         JsonNode value = RecordValues.requireObject(VerbatimJson.read(RecordValues.bytes(record)));
         List<Object> cells = columns.stream().map(column -> cell(value.path(column))).toList();
         return csv.writer(CsvSchema.emptySchema()).writeValueAsBytes(cells);

@@ -9,6 +9,9 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
+import io.mortise.mapping.RecordMappingException;
+import io.mortise.mapping.SignedZeroParser;
+import io.mortise.mapping.StrictUtf8;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -28,10 +31,10 @@ final class RecordValues {
 
     private RecordValues() {}
 
-    static byte[] bytes(SinkRecord record) throws UnfitException {
+    static byte[] bytes(SinkRecord record) throws RecordMappingException {
         byte[] value = record.value();
         if (value == null) {
-            throw new UnfitException(
+            throw new RecordMappingException(
                     "it has no value (a tombstone), which needs object.format envelope, or parquet"
                             + " without columns");
         }
@@ -39,7 +42,7 @@ final class RecordValues {
     }
 
     /** A JSON object whose numbers keep their digits. */
-    static JsonNode object(SinkRecord record) throws UnfitException {
+    static JsonNode object(SinkRecord record) throws RecordMappingException {
         JsonNode value;
         try (var parser =
                 new SignedZeroParser(StrictUtf8.parser(READER.getFactory(), bytes(record)))) {
@@ -50,9 +53,9 @@ final class RecordValues {
         return requireObject(value);
     }
 
-    static JsonNode requireObject(@Nullable JsonNode value) throws UnfitException {
+    static JsonNode requireObject(@Nullable JsonNode value) throws RecordMappingException {
         if (value == null || !value.isObject()) {
-            throw new UnfitException("its value is no JSON object, so it has no members");
+            throw new RecordMappingException("its value is no JSON object, so it has no members");
         }
         return value;
     }
@@ -60,11 +63,11 @@ final class RecordValues {
     /**
      * Binary values may fail as UTF-32, and huge exponents as numbers, without being parse errors.
      */
-    static UnfitException noJson(Exception failure) {
+    static RecordMappingException noJson(Exception failure) {
         String why =
                 failure instanceof JsonProcessingException parsing
                         ? parsing.getOriginalMessage()
                         : failure.getMessage();
-        return new UnfitException("its value is no JSON: " + why);
+        return new RecordMappingException("its value is no JSON: " + why);
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.s3;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RejectedRecordException;
@@ -96,7 +97,7 @@ final class S3SinkTask implements SinkTask {
             ObjectBody object = object(partition, record);
             try {
                 object.add(record);
-            } catch (UnfitException unfit) {
+            } catch (RecordMappingException unfit) {
                 var reject = new RejectedRecord(record, String.valueOf(unfit.getMessage()));
                 if (settings.text("errors.tolerance").equals("all")) {
                     rejected.add(reject);

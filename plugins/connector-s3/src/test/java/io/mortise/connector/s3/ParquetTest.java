@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -62,7 +63,7 @@ class ParquetTest {
                          "t": "1970-01-01T01:00:00.000001+01:00", "j": {"a": [1.50]}}
                         """));
         assertThatThrownBy(() -> object.add(record(1, "{\"s\": \"half\", \"t\": true}")))
-                .isInstanceOf(UnfitException.class);
+                .isInstanceOf(RecordMappingException.class);
         object.add(record(2, "{\"s\": null, \"m\": 0, \"t\": 5}"));
 
         assertThat(
@@ -133,7 +134,7 @@ class ParquetTest {
         var lines = new RecordLines(new Settings(Map.of("object.format", "json")));
         for (var object : List.of(begin("x:long", "none"), lines.begin())) {
             assertThatThrownBy(() -> object.add(record(0, value)))
-                    .isInstanceOf(UnfitException.class);
+                    .isInstanceOf(RecordMappingException.class);
         }
     }
 
@@ -160,7 +161,7 @@ class ParquetTest {
         object.add(record(0, "{\"d\": \"2026-03-29Z\"}"));
         for (String value : List.of("{\"f\": 9007199254740993}", "{\"s\": \"cut \\ud83d\"}")) {
             assertThatThrownBy(() -> object.add(record(1, value)))
-                    .isInstanceOf(UnfitException.class);
+                    .isInstanceOf(RecordMappingException.class);
         }
         assertThat(DuckDb.query(folder, object.finish(), "select d from $file"))
                 .containsExactly("2026-03-29");
@@ -185,6 +186,6 @@ class ParquetTest {
         assertThat(json.finish()).asString(UTF_8).isEqualTo(value + "\n");
         var csv = new RecordLines(new Settings(Map.of("object.format", "csv", "csv.columns", "s")));
         assertThatThrownBy(() -> csv.begin().add(record(0, value)))
-                .isInstanceOf(UnfitException.class);
+                .isInstanceOf(RecordMappingException.class);
     }
 }

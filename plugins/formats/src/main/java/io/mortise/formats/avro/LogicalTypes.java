@@ -115,7 +115,8 @@ final class LogicalTypes {
             if (bytes.length == 0) {
                 throw new IllegalArgumentException("a decimal has no bytes");
             }
-            return FormatJson.NODES.numberNode(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
+            return FormatJson.NODES.numberNode(
+                    new BigDecimal(new BigInteger(bytes), decimal.getScale()));
         }
         return null;
     }

@@ -59,9 +59,11 @@ final class MessageReader {
 
     static JsonNode one(FieldDescriptor field, Object value) {
         return switch (field.getType()) {
-            case UINT32, FIXED32 -> FormatJson.NODES.numberNode(Integer.toUnsignedLong((Integer) value));
+            case UINT32, FIXED32 ->
+                    FormatJson.NODES.numberNode(Integer.toUnsignedLong((Integer) value));
             case UINT64, FIXED64 ->
-                    FormatJson.NODES.numberNode(new BigInteger(Long.toUnsignedString((Long) value)));
+                    FormatJson.NODES.numberNode(
+                            new BigInteger(Long.toUnsignedString((Long) value)));
             default -> byClass(value);
         };
     }
@@ -77,7 +79,8 @@ final class MessageReader {
                             ? FormatJson.NODES.numberNode(symbol.getNumber())
                             : FormatJson.NODES.textNode(symbol.getName());
             case ByteString bytes ->
-                    FormatJson.NODES.textNode(Base64.getEncoder().encodeToString(bytes.toByteArray()));
+                    FormatJson.NODES.textNode(
+                            Base64.getEncoder().encodeToString(bytes.toByteArray()));
             case Message message -> read(message);
             case Float number when Float.isFinite(number) -> FormatJson.NODES.numberNode(number);
             case Double number when Double.isFinite(number) -> FormatJson.NODES.numberNode(number);

@@ -12,6 +12,9 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.mortise.mapping.SignedZeroParser;
+import io.mortise.mapping.StrictUtf8;
+
 import java.io.IOException;
 import java.math.BigDecimal;
 

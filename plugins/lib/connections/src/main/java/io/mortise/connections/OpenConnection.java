@@ -90,9 +90,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
         }
     }
 
-    /**
-     * Clears a pause reason without resuming. The caller must call {@link #readOn} later.
-     */
+    /** Clears a pause reason without resuming. The caller must call {@link #readOn} later. */
     protected final void dropPause(int reason) {
         pauses &= ~reason;
     }

@@ -135,7 +135,7 @@ public final class Conversion {
      * Converts a stored record for a sink.
      *
      * @return the converted record, or null if a transform drops it
-     * @throws UnfitRecordException if a format or transform rejects the record
+     * @throws RecordConversionException if a format or transform rejects the record
      */
     public @Nullable SinkRecord toSink(SinkRecord record) {
         Content newKey = key.toJson(new Content(record.key(), record.headers()));
@@ -168,7 +168,7 @@ public final class Conversion {
      * Converts a source's record for its topic.
      *
      * @return the converted record, or null if a transform drops it
-     * @throws UnfitRecordException if a format or transform rejects the record
+     * @throws RecordConversionException if a format or transform rejects the record
      */
     public @Nullable SourceRecord toTopic(SourceRecord record) {
         if (isNone()) {

@@ -78,7 +78,8 @@ final class HeaderTransforms {
             for (Header header : record.headers()) {
                 String field = pairs.get(header.name());
                 if (field != null) {
-                    object.set(field, ExactJson.readOrText(header.value())); // The last header wins.
+                    object.set(
+                            field, ExactJson.readOrText(header.value())); // The last header wins.
                 }
             }
             if (moves) {

@@ -131,6 +131,7 @@ final class TransformTypes {
             String name, Function<Settings, Transform> making, Setting... settings) {
         ALL.put(
                 name,
-                new TransformType<>(false, List.of(settings), (side, given) -> making.apply(given)));
+                new TransformType<>(
+                        false, List.of(settings), (side, given) -> making.apply(given)));
     }
 }

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
+import io.mortise.mapping.VerbatimJson;
+
 import java.io.IOException;
 
 /** JSON whose numbers keep all their digits. */

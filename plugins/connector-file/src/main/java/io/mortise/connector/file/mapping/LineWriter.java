@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.mapping.VerbatimJson;
 import io.mortise.spi.connector.Settings;
 
 import org.jspecify.annotations.Nullable;

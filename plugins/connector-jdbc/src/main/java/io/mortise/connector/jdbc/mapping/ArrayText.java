@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.jdbc.database.Column;
+import io.mortise.mapping.RecordMappingException;
 
 import java.io.IOException;
 import java.util.Base64;
@@ -20,14 +21,14 @@ final class ArrayText {
     private ArrayText() {}
 
     /** Returns the text of an array. Its elements are Base64 if {@code binary} is true. */
-    static String of(JsonNode array, boolean binary) throws UnfitRecordException {
+    static String of(JsonNode array, boolean binary) throws RecordMappingException {
         StringBuilder text = new StringBuilder();
         append(text, array, binary);
         return text.toString();
     }
 
     private static void append(StringBuilder text, JsonNode value, boolean binary)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (value.isArray()) {
             char before = '{';
             for (JsonNode element : value) {
@@ -45,7 +46,7 @@ final class ArrayText {
                                 HexFormat.of()
                                         .formatHex(Base64.getDecoder().decode(value.asText())));
             } catch (IllegalArgumentException e) {
-                throw new UnfitRecordException("an element of a binary array is not Base64");
+                throw new RecordMappingException("an element of a binary array is not Base64");
             }
         } else {
             String plain = value.isTextual() ? value.textValue() : value.toString();

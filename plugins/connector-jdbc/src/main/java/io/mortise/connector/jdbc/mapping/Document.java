@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 
 import io.mortise.connector.jdbc.mapping.SinkSettings.KeyMode;
+import io.mortise.mapping.RecordMappingException;
+import io.mortise.mapping.SignedZeroParser;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
@@ -46,9 +48,9 @@ public record Document(
     /**
      * Reads a record's value.
      *
-     * @throws UnfitRecordException it is no JSON object
+     * @throws RecordMappingException it is no JSON object
      */
-    public static Document of(SinkRecord record, FieldTypes types) throws UnfitRecordException {
+    public static Document of(SinkRecord record, FieldTypes types) throws RecordMappingException {
         byte[] value = record.value();
         if (value == null) {
             return new Document(record, null, types, List.of());
@@ -57,12 +59,12 @@ public record Document(
         try (var parser = new SignedZeroParser(JSON.createParser(value))) {
             node = JSON.readTree(parser);
         } catch (JsonProcessingException e) {
-            throw new UnfitRecordException("the value is not JSON: " + e.getOriginalMessage());
+            throw new RecordMappingException("the value is not JSON: " + e.getOriginalMessage());
         } catch (IOException | NumberFormatException e) {
-            throw new UnfitRecordException("the value is not JSON: " + e.getMessage());
+            throw new RecordMappingException("the value is not JSON: " + e.getMessage());
         }
         if (node == null || !node.isObject()) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "the value is not a JSON object but "
                             + (node == null || node.isMissingNode()
                                     ? "empty"
@@ -90,14 +92,15 @@ public record Document(
     }
 
     /** Returns the parts of the primary key as text, so that 1 and "1" name the same row. */
-    public List<String> keyTexts(SinkSettings settings) throws UnfitRecordException {
+    public List<String> keyTexts(SinkSettings settings) throws RecordMappingException {
         Map<String, JsonNode> members = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         members(settings).forEach(members::putIfAbsent);
         List<String> texts = new ArrayList<>();
         for (String column : settings.keyColumns()) {
             JsonNode part = members.get(column);
             if (part == null) {
-                throw new UnfitRecordException("it lacks '" + column + "', which pk.fields names");
+                throw new RecordMappingException(
+                        "it lacks '" + column + "', which pk.fields names");
             }
             texts.add(part.isTextual() ? part.textValue() : part.toString());
         }
@@ -108,9 +111,9 @@ public record Document(
      * The parts of the record's key: members of a JSON object, or the whole text if there is one
      * column.
      *
-     * @throws UnfitRecordException the record has no such key
+     * @throws RecordMappingException the record has no such key
      */
-    Map<String, JsonNode> key(List<String> columns) throws UnfitRecordException {
+    Map<String, JsonNode> key(List<String> columns) throws RecordMappingException {
         Map<String, JsonNode> parts = new LinkedHashMap<>();
         if (columns.isEmpty()) {
             return parts;
@@ -122,7 +125,7 @@ public record Document(
         } else if (columns.size() == 1) {
             parts.put(columns.getFirst(), TextNode.valueOf(text));
         } else {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "the record's key is not a JSON object with " + String.join(", ", columns));
         }
         return parts;
@@ -131,7 +134,7 @@ public record Document(
     /**
      * All that goes into columns: the key's parts, if it is the record's, and the value's members.
      */
-    public Map<String, JsonNode> members(SinkSettings settings) throws UnfitRecordException {
+    public Map<String, JsonNode> members(SinkSettings settings) throws RecordMappingException {
         Map<String, JsonNode> members =
                 settings.keyMode() == KeyMode.RECORD_KEY
                         ? key(settings.keyColumns())
@@ -153,17 +156,17 @@ public record Document(
         }
     }
 
-    private String keyText() throws UnfitRecordException {
+    private String keyText() throws RecordMappingException {
         byte[] key = record.key();
         if (key == null) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "pk.mode is record_key, but the record has no key: send one, or have the"
                             + " primary key taken from the value with pk.mode record_value");
         }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(key)).toString();
         } catch (CharacterCodingException e) {
-            throw new UnfitRecordException("the record's key is not UTF-8 text");
+            throw new RecordMappingException("the record's key is not UTF-8 text");
         }
     }
 }

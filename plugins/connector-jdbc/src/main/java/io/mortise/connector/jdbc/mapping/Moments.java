@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Column.Kind;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,7 @@ final class Moments {
 
     /** Converts a value for a column of a date, a time or both. */
     String convert(Column column, JsonNode value, FieldType.@Nullable Kind declared)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (value.isIntegralNumber() && value.canConvertToLong()) {
             return fromText(column, numberAsText(column, value.longValue(), declared));
         }
@@ -96,7 +97,7 @@ final class Moments {
 
     private static String numberAsText(
             Column column, long number, FieldType.@Nullable Kind declared)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (declared == FieldType.Kind.DATE && ChronoField.EPOCH_DAY.range().isValidValue(number)) {
             return LocalDate.ofEpochDay(number).toString();
         }
@@ -108,7 +109,7 @@ final class Moments {
                 || (number >= MIN_EPOCH_MILLIS && number < MAX_EPOCH_MILLIS)) {
             return Instant.ofEpochMilli(number).toString();
         }
-        throw new UnfitRecordException(
+        throw new RecordMappingException(
                 "column '"
                         + column.name()
                         + "' is of type "
@@ -118,7 +119,7 @@ final class Moments {
                         + " Time)");
     }
 
-    private String fromText(Column column, String text) throws UnfitRecordException {
+    private String fromText(Column column, String text) throws RecordMappingException {
         try {
             return switch (column.kind()) {
                 case DATE -> LocalDate.parse(withoutZone(text)).toString();
@@ -132,7 +133,7 @@ final class Moments {
                 default -> WRITTEN.format(fitting(column, utc(text))) + UTC;
             };
         } catch (DateTimeException e) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' is of type "
@@ -184,14 +185,15 @@ final class Moments {
         return moment.withOffsetSameInstant(ZoneOffset.UTC).toLocalDateTime();
     }
 
-    private LocalDateTime fitting(Column column, LocalDateTime moment) throws UnfitRecordException {
+    private LocalDateTime fitting(Column column, LocalDateTime moment)
+            throws RecordMappingException {
         int unit = (int) Math.pow(10, NANO_DIGITS - column.digits());
         int over = moment.get(ChronoField.NANO_OF_SECOND) % unit;
         if (over == 0) {
             return moment;
         }
         if (!round) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' is of type "

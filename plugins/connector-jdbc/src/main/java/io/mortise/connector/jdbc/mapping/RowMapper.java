@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Table;
 import io.mortise.connector.jdbc.mapping.SinkSettings.KeyMode;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.SinkRecord;
 
@@ -35,9 +36,9 @@ public final class RowMapper {
     private final Map<BitSet, Shape> shapes = new HashMap<>();
 
     /**
-     * @throws UnfitRecordException pk.fields names no column
+     * @throws RecordMappingException pk.fields names no column
      */
-    public RowMapper(SinkSettings settings, Table table) throws UnfitRecordException {
+    public RowMapper(SinkSettings settings, Table table) throws RecordMappingException {
         this.settings = settings;
         this.table = table;
         this.values = new Values(settings.round(), settings.zone());
@@ -45,7 +46,7 @@ public final class RowMapper {
         for (String name : settings.keyColumns()) {
             Column column = table.column(name);
             if (column == null) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "table " + table.name() + " has no column '" + name + "' (pk.fields)");
             }
             columns.add(column);
@@ -69,9 +70,9 @@ public final class RowMapper {
     /**
      * Maps one record.
      *
-     * @throws UnfitRecordException naming column and fault
+     * @throws RecordMappingException naming column and fault
      */
-    public Row map(Document document) throws UnfitRecordException {
+    public Row map(Document document) throws RecordMappingException {
         SinkRecord record = document.record();
         @Nullable Object[] found = new @Nullable Object[table.columns().size()];
         BitSet given = new BitSet(found.length);
@@ -105,7 +106,7 @@ public final class RowMapper {
         }
         requireAll(given);
         if (given.isEmpty()) {
-            throw new UnfitRecordException("the record has a value for no column");
+            throw new RecordMappingException("the record has a value for no column");
         }
         Shape shape = shapes.get(given);
         if (shape == null) {
@@ -126,7 +127,7 @@ public final class RowMapper {
      * Sets the columns of removed fields to NULL, and those of all missing fields if configured.
      */
     private void clearAbsent(Document document, @Nullable Object[] found, BitSet given)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         for (String name : document.types().removed()) {
             int place = table.place(name);
             if (settings.upsert() && place >= 0 && !given.get(place)) {
@@ -155,13 +156,13 @@ public final class RowMapper {
             String name,
             JsonNode value,
             @Nullable FieldType type)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         int place = table.place(name);
         if (place < 0) {
             boolean untyped =
                     value.isNull() && (settings.createTables() || settings.evolveTables());
             if (!untyped && !settings.ignoreUnknownFields()) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "table "
                                 + table.name()
                                 + " has no column '"
@@ -171,16 +172,16 @@ public final class RowMapper {
         } else if (!given.get(place)) { // else the record's key says it
             set(found, given, place, value, type);
         } else if (!keys.contains(table.columns().get(place).name())) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '" + table.columns().get(place).name() + "' is given twice");
         }
     }
 
     /** Maps an update that lacks unchanged values, and therefore cannot create the row. */
     private Row update(Document document, @Nullable Object[] found, BitSet given)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (!settings.upsert()) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "the update does not contain the unchanged values of "
                             + document.unchanged()
                             + "; use insert.mode=upsert, or set REPLICA IDENTITY FULL on the source"
@@ -211,7 +212,7 @@ public final class RowMapper {
             int place,
             JsonNode value,
             @Nullable FieldType type)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         Column column = table.columns().get(place);
         if (!column.computed()) {
             found[place] = values.convert(column, value, type);
@@ -219,9 +220,10 @@ public final class RowMapper {
         }
     }
 
-    private Row deletion(SinkRecord record, @Nullable Object[] found) throws UnfitRecordException {
+    private Row deletion(SinkRecord record, @Nullable Object[] found)
+            throws RecordMappingException {
         if (deletion == null) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "the record has no value (a tombstone) and delete.enabled is false");
         }
         List<Object> key = key(found);
@@ -233,12 +235,12 @@ public final class RowMapper {
     }
 
     /** Equal if the rows' keys are. */
-    private List<Object> key(@Nullable Object[] found) throws UnfitRecordException {
+    private List<Object> key(@Nullable Object[] found) throws RecordMappingException {
         List<Object> key = new ArrayList<>(keys.size());
         for (String name : keys) {
             Object part = found[table.place(name)];
             if (part == null) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "'" + name + "' of pk.fields is missing in the " + where() + ", or null");
             }
             key.add(part instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : part);
@@ -250,12 +252,12 @@ public final class RowMapper {
         return settings.keyMode() == KeyMode.RECORD_KEY ? "record's key" : "value";
     }
 
-    private void requireAll(BitSet given) throws UnfitRecordException {
+    private void requireAll(BitSet given) throws RecordMappingException {
         List<Column> columns = table.columns();
         for (int i = given.nextClearBit(0); i < columns.size(); i = given.nextClearBit(i + 1)) {
             Column column = columns.get(i);
             if (!column.nullable() && !column.filledIn()) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "column '" + column.name() + "' must not be NULL, and the record lacks it");
             }
         }

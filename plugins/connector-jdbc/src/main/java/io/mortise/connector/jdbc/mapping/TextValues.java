@@ -5,6 +5,7 @@ package io.mortise.connector.jdbc.mapping;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.jdbc.database.Column;
+import io.mortise.mapping.RecordMappingException;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,7 +35,7 @@ final class TextValues {
     private TextValues() {}
 
     /** Returns the text as the column takes it. */
-    static String checked(Column column, String text, boolean round) throws UnfitRecordException {
+    static String checked(Column column, String text, boolean round) throws RecordMappingException {
         String type = column.type();
         if (!column.labels().isEmpty()) {
             boolean labelled =
@@ -97,14 +98,14 @@ final class TextValues {
     }
 
     private static void require(boolean condition, Column column, String fault)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (!condition) {
             throw rejection(column, fault);
         }
     }
 
-    private static UnfitRecordException rejection(Column column, String fault) {
-        return new UnfitRecordException(
+    private static RecordMappingException rejection(Column column, String fault) {
+        return new RecordMappingException(
                 "column '" + column.name() + "' is of type " + column.type() + ", and " + fault);
     }
 }

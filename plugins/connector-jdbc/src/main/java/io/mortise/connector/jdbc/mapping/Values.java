@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Column.Kind;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
@@ -42,12 +43,12 @@ final class Values {
 
     /** Converts one value; null for JSON null. */
     @Nullable Object convert(Column column, JsonNode given, @Nullable FieldType type)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         JsonNode value = column.kind() == Kind.JSON ? given : ExtendedJson.unwrap(given);
         FieldType.Kind declared = type == null || type.array() ? null : type.kind();
         if (value.isNull()) {
             if (!column.nullable()) {
-                throw new UnfitRecordException("column '" + column.name() + "' must not be NULL");
+                throw new RecordMappingException("column '" + column.name() + "' must not be NULL");
             }
             return null;
         }
@@ -75,12 +76,12 @@ final class Values {
     }
 
     private String array(Column column, JsonNode value, @Nullable FieldType type)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (!value.isArray()) {
             return plain(value);
         }
         if (!round && ArrayElements.loseDigits(column, value)) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' is of type "
@@ -92,11 +93,11 @@ final class Values {
     }
 
     /** Drivers would replace half of a surrogate pair with a question mark. */
-    private static String unicode(Column column, String text) throws UnfitRecordException {
+    private static String unicode(Column column, String text) throws RecordMappingException {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 if (Character.isBmpCodePoint(text.codePointAt(i))) {
-                    throw new UnfitRecordException(
+                    throw new RecordMappingException(
                             "the value for column '"
                                     + column.name()
                                     + "' contains half of a surrogate pair, which is not valid"
@@ -109,7 +110,7 @@ final class Values {
     }
 
     private String json(Column column, JsonNode value, FieldType.@Nullable Kind declared)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         // MariaDB's JSON columns are text columns to change capture.
         boolean mayBeEncoded =
                 value.isTextual()
@@ -123,7 +124,7 @@ final class Values {
         if (column.size() > 0
                 && !round
                 && losesDigits(encoded && parsed != null ? parsed : value)) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' stores JSON numbers in 64 bits, and a number has more digits"
@@ -147,7 +148,7 @@ final class Values {
         return value.isTextual() ? value.textValue() : value.toString();
     }
 
-    private Object integer(Column column, JsonNode value) throws UnfitRecordException {
+    private Object integer(Column column, JsonNode value) throws RecordMappingException {
         if (value.isIntegralNumber() && value.canConvertToLong() && !column.unsigned()) {
             long number = value.longValue();
             if (column.size() > SIGNED_LONG_BITS || number >> (column.size() - 1) == number >> 63) {
@@ -164,7 +165,7 @@ final class Values {
         }
         if (number.stripTrailingZeros().scale() > 0) {
             if (!round) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "column '"
                                 + column.name()
                                 + "' is of type "
@@ -177,7 +178,7 @@ final class Values {
         return within(column, number.toBigInteger());
     }
 
-    private static Object within(Column column, BigInteger number) throws UnfitRecordException {
+    private static Object within(Column column, BigInteger number) throws RecordMappingException {
         boolean fits =
                 column.unsigned()
                         ? number.signum() >= 0 && number.bitLength() <= column.size()
@@ -190,8 +191,8 @@ final class Values {
                 : number.toString();
     }
 
-    private static UnfitRecordException outside(Column column) {
-        return new UnfitRecordException(
+    private static RecordMappingException outside(Column column) {
+        return new RecordMappingException(
                 "column '"
                         + column.name()
                         + "' is of type "
@@ -200,7 +201,7 @@ final class Values {
     }
 
     // Numbers written as text are accepted: a record's key is always text.
-    private static BigDecimal decimal(Column column, JsonNode value) throws UnfitRecordException {
+    private static BigDecimal decimal(Column column, JsonNode value) throws RecordMappingException {
         if (!value.isNumber() && !value.isTextual()) {
             throw wrong(column, value);
         }
@@ -222,12 +223,12 @@ final class Values {
         }
     }
 
-    private String exact(Column column, BigDecimal number) throws UnfitRecordException {
+    private String exact(Column column, BigDecimal number) throws RecordMappingException {
         BigDecimal kept = number;
         int digits = column.size() == 0 ? LONGEST_FRACTION : column.digits();
         if (number.scale() > digits && number.stripTrailingZeros().scale() > digits) {
             if (!round) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "column '"
                                 + column.name()
                                 + "' is of type "
@@ -252,7 +253,7 @@ final class Values {
 
     /** Returns the nearest number, provided that it keeps all digits or rounding is allowed. */
     private Double floating(Column column, JsonNode value, FieldType.@Nullable Kind declared)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (isNoNumber(value)) {
             return Double.valueOf(value.textValue());
         }
@@ -267,7 +268,7 @@ final class Values {
                         : declared == FieldType.Kind.FLOAT64
                                 || FloatingPoint.fitsDouble(number, nearest);
         if (!round && !(exact && keepsScale(column, number, nearest))) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' is of type "
@@ -287,7 +288,7 @@ final class Values {
         return nearest == (column.kind() == Kind.SINGLE ? kept.floatValue() : kept.doubleValue());
     }
 
-    private static Boolean bool(Column column, JsonNode value) throws UnfitRecordException {
+    private static Boolean bool(Column column, JsonNode value) throws RecordMappingException {
         if (value.isBoolean()) {
             return value.booleanValue();
         }
@@ -298,7 +299,7 @@ final class Values {
         };
     }
 
-    private String text(Column column, JsonNode value) throws UnfitRecordException {
+    private String text(Column column, JsonNode value) throws RecordMappingException {
         if (!value.isTextual()) {
             throw wrong(column, value);
         }
@@ -306,7 +307,7 @@ final class Values {
         if (column.size() > 0 && text.length() > column.size()) {
             int characters = text.codePointCount(0, text.length());
             if (characters > column.size()) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "column '"
                                 + column.name()
                                 + "' takes "
@@ -320,7 +321,7 @@ final class Values {
                 && text.endsWith(" ")
                 && (column.type().startsWith("char(") || column.type().startsWith("character("))
                 && text.codePointCount(0, text.length()) < column.size()) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' is of type "
@@ -330,7 +331,7 @@ final class Values {
         }
         if (column.text().basicPlane()
                 && text.chars().anyMatch(c -> Character.isSurrogate((char) c))) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' has a character set of three bytes, which lacks a character of"
@@ -339,7 +340,7 @@ final class Values {
         return text;
     }
 
-    private byte[] bytes(Column column, JsonNode value) throws UnfitRecordException {
+    private byte[] bytes(Column column, JsonNode value) throws RecordMappingException {
         byte[] bytes;
         try {
             bytes = Base64.getDecoder().decode(value.textValue());
@@ -347,7 +348,7 @@ final class Values {
             throw wrong(column, value);
         }
         if (bytes.length < column.size() && !round) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "column '"
                             + column.name()
                             + "' is of type "
@@ -364,8 +365,8 @@ final class Values {
         return "; round.values=true rounds it";
     }
 
-    static UnfitRecordException wrong(Column column, JsonNode value) {
-        return new UnfitRecordException(
+    static RecordMappingException wrong(Column column, JsonNode value) {
+        return new RecordMappingException(
                 "column '"
                         + column.name()
                         + "' is of type "

@@ -8,7 +8,7 @@ import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.Row;
 import io.mortise.connector.jdbc.mapping.RowMapper;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
-import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.SinkRecord;
@@ -116,7 +116,7 @@ final class Batches {
                         tables.change(record.origin(), change);
                     }
                     rows.add(row(document));
-                } catch (UnfitRecordException e) {
+                } catch (RecordMappingException e) {
                     reject(record, String.valueOf(e.getMessage()));
                 }
                 taken.add(record);
@@ -124,16 +124,16 @@ final class Batches {
             return records.size();
         }
 
-        private Row row(Document document) throws SQLException, UnfitRecordException {
+        private Row row(Document document) throws SQLException, RecordMappingException {
             String topic = document.record().origin();
             RowMapper mapper = tables.mapper(topic);
             if (mapper == null) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "there is no table yet, and a record without value makes none");
             }
             try {
                 return mapper.map(document);
-            } catch (UnfitRecordException e) {
+            } catch (RecordMappingException e) {
                 if (renewed.add(topic) && tables.renew(topic)) { // mended since
                     return row(document);
                 }

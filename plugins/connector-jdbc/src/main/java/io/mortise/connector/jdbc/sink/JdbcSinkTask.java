@@ -7,7 +7,7 @@ import io.mortise.connector.jdbc.database.Positions;
 import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
-import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
@@ -109,7 +109,7 @@ public final class JdbcSinkTask implements SinkTask {
             return List.of(
                     settings.tableFor(record.origin()),
                     Document.of(record, FieldTypes.NONE).keyTexts(settings));
-        } catch (UnfitRecordException e) {
+        } catch (RecordMappingException e) {
             return null;
         }
     }

@@ -11,7 +11,7 @@ import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.Row;
 import io.mortise.connector.jdbc.mapping.RowMapper;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
-import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.RetriableException;
@@ -42,7 +42,7 @@ public final class RowPreviews {
             for (SinkRecord record : records) {
                 try {
                     previews.add(rows.preview(record));
-                } catch (UnfitRecordException e) {
+                } catch (RecordMappingException e) {
                     previews.add(RecordPreview.rejected(String.valueOf(e.getMessage())));
                 }
             }
@@ -52,7 +52,7 @@ public final class RowPreviews {
         }
     }
 
-    private RecordPreview preview(SinkRecord record) throws SQLException, UnfitRecordException {
+    private RecordPreview preview(SinkRecord record) throws SQLException, RecordMappingException {
         Document document = Document.of(record, types.read(record.headers()));
         tables.open(record.origin());
         String table = settings.tableFor(record.origin());

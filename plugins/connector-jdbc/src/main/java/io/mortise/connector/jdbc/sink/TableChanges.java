@@ -14,7 +14,7 @@ import io.mortise.connector.jdbc.database.Table;
 import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.FloatingPoint;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
-import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ final class TableChanges {
 
     /** The change that a record needs before it fits; null: none. */
     @Nullable Change needed(Document document, String name, @Nullable Table table)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         boolean allowed = table == null ? settings.createTables() : settings.evolveTables();
         if (!allowed || document.value() == null) {
             return null;
@@ -108,13 +108,13 @@ final class TableChanges {
                     widened);
         }
         if (changes.isEmpty()) {
-            throw new UnfitRecordException("the value has no member to make a table of");
+            throw new RecordMappingException("the value has no member to make a table of");
         }
         for (String key : settings.keyColumns()) {
             if (members.entrySet().stream()
                     .noneMatch(
                             it -> it.getKey().equalsIgnoreCase(key) && !it.getValue().isNull())) {
-                throw new UnfitRecordException("it lacks '" + key + "', which pk.fields names");
+                throw new RecordMappingException("it lacks '" + key + "', which pk.fields names");
             }
         }
         if (settings.upsert()) {
@@ -135,12 +135,12 @@ final class TableChanges {
         return new Change(sql, widened);
     }
 
-    private static void requireLegal(String column) throws UnfitRecordException {
+    private static void requireLegal(String column) throws RecordMappingException {
         if (column.isEmpty()
                 || column.getBytes(UTF_8).length > LONGEST_NAME_BYTES
                 || column.endsWith(" ")
                 || column.codePoints().anyMatch(it -> it == 0 || !Character.isBmpCodePoint(it))) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "a member's name cannot be a column's: that has 1 to "
                             + LONGEST_NAME_BYTES
                             + " bytes, no NUL, no emoji and no blank at its end");
@@ -181,10 +181,10 @@ final class TableChanges {
     /**
      * Changes the table and looks at it anew; the transaction must be empty.
      *
-     * @throws UnfitRecordException the table has values that would not stay as they are
+     * @throws RecordMappingException the table has values that would not stay as they are
      */
     Table make(Change change, String name, @Nullable Table before)
-            throws SQLException, UnfitRecordException {
+            throws SQLException, RecordMappingException {
         try (Statement statement = database.connection().createStatement()) {
             for (String column : change.widened()) {
                 requireExact(statement, name, column);
@@ -199,7 +199,7 @@ final class TableChanges {
                 return after; // another task was quicker
             }
             if (REFUSED_COLUMNS.contains(String.valueOf(e.getSQLState()))) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "its members cannot be columns: " + Database.text(e));
             }
             String hint = before == null ? settings.schemaHint(name) : "";
@@ -215,7 +215,7 @@ final class TableChanges {
     }
 
     private void requireExact(Statement statement, String table, String column)
-            throws SQLException, UnfitRecordException {
+            throws SQLException, RecordMappingException {
         String sql =
                 "SELECT 1 FROM "
                         + dialect.quotedTable(table)
@@ -228,7 +228,7 @@ final class TableChanges {
                         + " LIMIT 1";
         try (ResultSet rows = statement.executeQuery(sql)) {
             if (rows.next()) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "column '"
                                 + column
                                 + "' has whole numbers that a double cannot hold, so it takes no"

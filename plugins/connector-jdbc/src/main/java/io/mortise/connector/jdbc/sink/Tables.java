@@ -7,7 +7,7 @@ import io.mortise.connector.jdbc.database.Table;
 import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.RowMapper;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
-import io.mortise.connector.jdbc.mapping.UnfitRecordException;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -56,7 +56,7 @@ final class Tables {
         RowMapper mapper;
         try {
             mapper = new RowMapper(settings, table);
-        } catch (UnfitRecordException e) {
+        } catch (RecordMappingException e) {
             throw new RefusedException(Reason.INVALID_CONFIG, String.valueOf(e.getMessage()));
         }
         if (settings.upsert() && !table.isUnique(mapper.keys())) {
@@ -78,7 +78,7 @@ final class Tables {
     }
 
     /** The change that a record needs before it fits; null: none. */
-    TableChanges.@Nullable Change needed(Document document) throws UnfitRecordException {
+    TableChanges.@Nullable Change needed(Document document) throws RecordMappingException {
         String topic = document.record().origin();
         RowMapper mapper = mappers.get(topic);
         return changes.needed(
@@ -87,7 +87,7 @@ final class Tables {
 
     /** Changes the table of a topic; the transaction must be empty. */
     void change(String topic, TableChanges.Change change)
-            throws SQLException, UnfitRecordException {
+            throws SQLException, RecordMappingException {
         RowMapper mapper = mappers.get(topic);
         Table before = mapper == null ? null : mapper.table();
         mappers.put(topic, mapper(changes.make(change, settings.tableFor(topic), before)));

@@ -6,6 +6,7 @@ import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
 
@@ -38,7 +39,7 @@ final class ChangeEvents {
 
     /** Null if it is about no document. */
     static @Nullable WriteModel<BsonDocument> write(SinkRecord source, FieldTypes types)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (source.value() == null) {
             return null; // follows a deletion, for compaction
         }
@@ -51,7 +52,7 @@ final class ChangeEvents {
         }
         if (!(event.get("documentKey") instanceof BsonDocument key)
                 || !key.containsKey(Documents.ID)) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "not an event of a change stream: it has no operationType or no"
                             + " documentKey._id");
         }
@@ -63,7 +64,7 @@ final class ChangeEvents {
                             ? Documents.replace(id, document)
                             : change(id, event.get("updateDescription"));
             default ->
-                    throw new UnfitRecordException(
+                    throw new RecordMappingException(
                             "an event of the unknown operationType '" + operation + "'");
         };
     }
@@ -74,9 +75,9 @@ final class ChangeEvents {
      * @param description with updatedFields, removedFields and truncatedArrays
      */
     static @Nullable WriteModel<BsonDocument> change(BsonValue id, @Nullable BsonValue description)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (!(description instanceof BsonDocument what)) {
-            throw new UnfitRecordException("it has neither the document nor what changed in it");
+            throw new RecordMappingException("it has neither the document nor what changed in it");
         }
         List<BsonDocument> pipeline = PathUpdates.pipeline(what);
         if (!pipeline.isEmpty()) {
@@ -98,7 +99,7 @@ final class ChangeEvents {
     }
 
     private static BsonDocument truncated(BsonArray arrays, BsonDocument change)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         var push = new BsonDocument();
         for (BsonValue array : arrays) {
             BsonDocument one = array.asDocument();
@@ -106,7 +107,7 @@ final class ChangeEvents {
             for (BsonValue operator : change.values()) {
                 if (operator.asDocument().keySet().stream()
                         .anyMatch(it -> it.startsWith(path + "."))) {
-                    throw new UnfitRecordException(
+                    throw new RecordMappingException(
                             "array '"
                                     + path
                                     + "' became shorter and was changed besides, which MongoDB"

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.mapping;
 
+import io.mortise.mapping.RecordMappingException;
+
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -23,7 +25,7 @@ final class Dates {
     private Dates() {}
 
     /** Makes a date of a field, if it is there. */
-    static void convert(BsonDocument document, String path) throws UnfitRecordException {
+    static void convert(BsonDocument document, String path) throws RecordMappingException {
         int dot = path.indexOf('.');
         if (dot > 0 && !document.containsKey(path)) {
             if (document.get(path.substring(0, dot)) instanceof BsonDocument inner) {
@@ -37,7 +39,7 @@ final class Dates {
         } else if (value instanceof BsonInt64 || value instanceof BsonInt32) {
             document.put(path, new BsonDateTime(value.asNumber().longValue()));
         } else if (value != null && !value.isNull() && !value.isDateTime()) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "field '" + path + "' is to be a date and is of type " + value.getBsonType());
         }
     }
@@ -45,11 +47,11 @@ final class Dates {
     /**
      * Without a zone it is UTC; what is finer than a millisecond is cut, as MongoDB has no more.
      */
-    private static long millis(String path, String text) throws UnfitRecordException {
+    private static long millis(String path, String text) throws RecordMappingException {
         try {
             return parse(text.strip()).toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "field '" + path + "' is to be a date such as 2026-12-23T10:00:00Z");
         }
     }

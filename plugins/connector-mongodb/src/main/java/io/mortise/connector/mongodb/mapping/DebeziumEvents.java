@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
 
@@ -24,19 +25,19 @@ final class DebeziumEvents {
 
     /** Converts the fields of a row in place. */
     interface RowConversion {
-        void apply(BsonDocument row) throws UnfitRecordException;
+        void apply(BsonDocument row) throws RecordMappingException;
     }
 
     /** Null if it is about no document. */
     static @Nullable WriteModel<BsonDocument> write(
             SinkRecord source, FieldTypes rowTypes, RowConversion conversion)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (source.value() == null) {
             return null; // follows a deletion, for compaction
         }
         BsonDocument event = payload(JsonToBson.document(source.value()));
         if (!(event.get("op") instanceof BsonString op)) {
-            throw new UnfitRecordException("not an event of Debezium: it has no field op");
+            throw new RecordMappingException("not an event of Debezium: it has no field op");
         }
         return switch (op.getValue()) {
             case "c", "r", "u" -> {
@@ -56,7 +57,7 @@ final class DebeziumEvents {
             case "d" -> new DeleteOneModel<>(Documents.byId(id(source, event)));
             case "m" -> null; // a message in PostgreSQL's log
             default ->
-                    throw new UnfitRecordException(
+                    throw new RecordMappingException(
                             "an event whose op is '"
                                     + op.getValue()
                                     + "', which is not applied; known are c, r, u and d");
@@ -70,9 +71,10 @@ final class DebeziumEvents {
                 : message;
     }
 
-    private static BsonValue id(SinkRecord source, BsonDocument event) throws UnfitRecordException {
+    private static BsonValue id(SinkRecord source, BsonDocument event)
+            throws RecordMappingException {
         if (source.key() == null) {
-            throw new UnfitRecordException("it has no key: does its table have a primary key?");
+            throw new RecordMappingException("it has no key: does its table have a primary key?");
         }
         BsonDocument key = payload(JsonToBson.document(source.key()));
         boolean ofMongo =
@@ -84,7 +86,7 @@ final class DebeziumEvents {
     }
 
     private static @Nullable BsonDocument document(@Nullable BsonValue value)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         return switch (value) {
             case BsonDocument document -> document;
             case BsonString text -> JsonToBson.legacyDocument(text.getValue().getBytes(UTF_8));
@@ -93,7 +95,7 @@ final class DebeziumEvents {
     }
 
     private static @Nullable BsonDocument description(BsonDocument event)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (!(event.get("updateDescription") instanceof BsonDocument given)) {
             return null;
         }

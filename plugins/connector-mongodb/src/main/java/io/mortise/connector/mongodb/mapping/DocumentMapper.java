@@ -5,6 +5,7 @@ package io.mortise.connector.mongodb.mapping;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
@@ -65,14 +66,14 @@ public final class DocumentMapper {
                         write.with(ChangeEvents.write(source, typed ? types : FieldTypes.NONE));
                 default -> source.value() == null ? deletion(write) : document(write, types);
             };
-        } catch (UnfitRecordException | BsonInvalidOperationException e) {
+        } catch (RecordMappingException | BsonInvalidOperationException e) {
             return write.refused(String.valueOf(e.getMessage()));
         }
     }
 
-    private Write deletion(Write write) throws UnfitRecordException {
+    private Write deletion(Write write) throws RecordMappingException {
         if (!settings.flag(SinkSettings.DELETES)) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "it has no value; "
                             + SinkSettings.DELETES
                             + "=true deletes the document of its key");
@@ -80,7 +81,7 @@ public final class DocumentMapper {
         return write.with(new DeleteOneModel<>(Documents.byId(Keys.id(write.source()))));
     }
 
-    private void convertDates(BsonDocument document) throws UnfitRecordException {
+    private void convertDates(BsonDocument document) throws RecordMappingException {
         for (String field : dateFields) {
             Dates.convert(document, field);
         }
@@ -97,7 +98,7 @@ public final class DocumentMapper {
         return type != null && type.kind() == FieldType.Kind.JSON;
     }
 
-    private Write document(Write write, FieldTypes types) throws UnfitRecordException {
+    private Write document(Write write, FieldTypes types) throws RecordMappingException {
         BsonDocument document =
                 JsonToBson.document(write.source().value(), field -> isJsonColumn(types, field));
         boolean partial = TypedValues.removeUnchanged(document, types);
@@ -131,7 +132,7 @@ public final class DocumentMapper {
     }
 
     /** An insert costs the server less than half of a replacement, and nearly always will do. */
-    private Write generated(Write write, BsonDocument document) throws UnfitRecordException {
+    private Write generated(Write write, BsonDocument document) throws RecordMappingException {
         SinkRecord source = write.source();
         var id =
                 new BsonString(
@@ -144,7 +145,7 @@ public final class DocumentMapper {
         return new Write(source, write.collection(), insert, Documents.replace(id, document), null);
     }
 
-    private BsonValue fields(BsonDocument document) throws UnfitRecordException {
+    private BsonValue fields(BsonDocument document) throws RecordMappingException {
         if (idFields.size() == 1) {
             return field(document, idFields.getFirst());
         }
@@ -155,7 +156,8 @@ public final class DocumentMapper {
         return id;
     }
 
-    private static BsonValue field(BsonDocument document, String path) throws UnfitRecordException {
+    private static BsonValue field(BsonDocument document, String path)
+            throws RecordMappingException {
         BsonValue found = document.get(path);
         int dot = path.indexOf('.');
         if (found == null
@@ -164,7 +166,7 @@ public final class DocumentMapper {
             return field(inner, path.substring(dot + 1));
         }
         if (found == null) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "it has no field '" + path + "', which " + SinkSettings.ID_FIELDS + " names");
         }
         return found;

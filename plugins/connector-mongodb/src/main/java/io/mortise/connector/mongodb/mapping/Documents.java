@@ -9,6 +9,8 @@ import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.mapping.RecordMappingException;
+
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonRegularExpression;
@@ -33,22 +35,22 @@ final class Documents {
     private Documents() {}
 
     /** The document of that id and no other. */
-    static BsonDocument byId(BsonValue id) throws UnfitRecordException {
+    static BsonDocument byId(BsonValue id) throws RecordMappingException {
         if (id instanceof BsonArray
                 || id instanceof BsonRegularExpression
                 || id instanceof BsonUndefined) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "its _id would be of type " + id.getBsonType() + ", which MongoDB refuses");
         }
         if (id instanceof BsonDocument document
                 && document.keySet().stream().anyMatch(name -> name.startsWith("$"))) {
-            throw new UnfitRecordException("a field of its _id begins with $");
+            throw new RecordMappingException("a field of its _id begins with $");
         }
         return new BsonDocument(ID, id);
     }
 
     static WriteModel<BsonDocument> insert(BsonValue id, BsonDocument document)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         BsonDocument whole = byId(id);
         document.forEach(whole::putIfAbsent);
         return new InsertOneModel<>(whole);
@@ -56,7 +58,7 @@ final class Documents {
 
     /** What there was is gone, whatever it was. */
     static WriteModel<BsonDocument> replace(BsonValue id, BsonDocument document)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         BsonDocument filter = byId(id);
         BsonDocument whole = document;
         if (document.containsKey(ID)) {
@@ -74,13 +76,13 @@ final class Documents {
 
     /** Its fields take the place of those of the same names; the others stay. */
     static WriteModel<BsonDocument> update(BsonValue id, BsonDocument document)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         return update(id, document, UPDATE);
     }
 
     private static WriteModel<BsonDocument> update(
             BsonValue id, BsonDocument document, UpdateOptions options)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         BsonDocument filter = byId(id);
         BsonDocument fields = document.clone();
         fields.remove(ID);
@@ -97,7 +99,7 @@ final class Documents {
 
     /** Updates a document, but does not create it. */
     static WriteModel<BsonDocument> updateExisting(BsonValue id, BsonDocument document)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         return update(id, document, EXISTING);
     }
 

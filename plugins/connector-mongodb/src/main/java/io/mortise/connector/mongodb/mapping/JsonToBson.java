@@ -9,6 +9,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 
+import io.mortise.mapping.RecordMappingException;
+
 import org.bson.BSONException;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -73,54 +75,54 @@ public final class JsonToBson {
     private JsonToBson() {}
 
     /** Reads an object. */
-    public static BsonDocument document(byte[] json) throws UnfitRecordException {
+    public static BsonDocument document(byte[] json) throws RecordMappingException {
         return document(json, _ -> false);
     }
 
     /** Reads an object, some of whose top-level fields are plain JSON and not extended JSON. */
     static BsonDocument document(byte[] json, Predicate<String> plainField)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         BsonValue read = read(json, JSON, false, plainField);
         if (read instanceof BsonDocument document) {
             return document;
         }
-        throw new UnfitRecordException("its value is not a JSON object");
+        throw new RecordMappingException("its value is not a JSON object");
     }
 
     /** Reads a document in Debezium's legacy extended JSON, which has $regex and a bare NaN. */
-    static BsonDocument legacyDocument(byte[] json) throws UnfitRecordException {
+    static BsonDocument legacyDocument(byte[] json) throws RecordMappingException {
         return read(json, LEGACY, false, _ -> false).asDocument();
     }
 
     /** Reads any value. */
-    public static BsonValue read(byte[] json) throws UnfitRecordException {
+    public static BsonValue read(byte[] json) throws RecordMappingException {
         return read(json, JSON, false, _ -> false);
     }
 
     /** Reads JSON in which names such as {@code $date} have no special meaning. */
-    static BsonValue readPlain(byte[] json) throws UnfitRecordException {
+    static BsonValue readPlain(byte[] json) throws RecordMappingException {
         return read(json, JSON, true, _ -> true);
     }
 
     private static BsonValue read(
             byte[] json, JsonFactory factory, boolean plain, Predicate<String> plainField)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         try (JsonParser in = factory.createParser(json)) {
             JsonToken first = in.nextToken();
             if (first == null) {
-                throw new UnfitRecordException("it is empty, and not JSON");
+                throw new RecordMappingException("it is empty, and not JSON");
             }
             BsonValue read = value(in, first, 1, plain, plainField);
             if (in.nextToken() != null) {
-                throw new UnfitRecordException("more than one JSON value");
+                throw new RecordMappingException("more than one JSON value");
             }
             return read;
         } catch (JsonProcessingException e) {
-            throw new UnfitRecordException("not JSON: " + e.getOriginalMessage());
+            throw new RecordMappingException("not JSON: " + e.getOriginalMessage());
         } catch (NumberFormatException e) {
-            throw new UnfitRecordException("a number's exponent is out of range");
+            throw new RecordMappingException("a number's exponent is out of range");
         } catch (IOException e) {
-            throw new UnfitRecordException("not JSON: " + e.getMessage());
+            throw new RecordMappingException("not JSON: " + e.getMessage());
         }
     }
 
@@ -130,12 +132,12 @@ public final class JsonToBson {
             int depth,
             boolean plain,
             Predicate<String> plainField)
-            throws IOException, UnfitRecordException {
+            throws IOException, RecordMappingException {
         if (depth > MAX_DEPTH) {
-            throw new UnfitRecordException("more than " + MAX_DEPTH + " levels deep");
+            throw new RecordMappingException("more than " + MAX_DEPTH + " levels deep");
         }
         if (token == null) {
-            throw new UnfitRecordException("not JSON: it ends too early");
+            throw new RecordMappingException("not JSON: it ends too early");
         }
         return switch (token) {
             case START_OBJECT -> object(in, depth, plain, plainField);
@@ -164,7 +166,7 @@ public final class JsonToBson {
 
     private static BsonValue object(
             JsonParser in, int depth, boolean plain, Predicate<String> plainField)
-            throws IOException, UnfitRecordException {
+            throws IOException, RecordMappingException {
         var object = new BsonDocument();
         String name = in.nextFieldName();
         boolean legacyRegex =
@@ -175,7 +177,7 @@ public final class JsonToBson {
         }
         while (name != null) {
             if (name.indexOf('\0') >= 0) {
-                throw new UnfitRecordException("a field's name contains the character NUL");
+                throw new RecordMappingException("a field's name contains the character NUL");
             }
             boolean plainValue = plain || (depth == 1 && plainField.test(name));
             object.put(unicode(name), value(in, in.nextToken(), depth + 1, plainValue, plainField));
@@ -185,11 +187,11 @@ public final class JsonToBson {
     }
 
     /** The driver would store half of a surrogate pair as invalid UTF-8. */
-    private static String unicode(String text) throws UnfitRecordException {
+    private static String unicode(String text) throws RecordMappingException {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 if (Character.isBmpCodePoint(text.codePointAt(i))) {
-                    throw new UnfitRecordException(
+                    throw new RecordMappingException(
                             "a string contains half of a surrogate pair, which is not valid"
                                     + " Unicode");
                 }
@@ -200,7 +202,7 @@ public final class JsonToBson {
     }
 
     /** The driver knows all forms of it. */
-    private static BsonValue extended(JsonParser in) throws IOException, UnfitRecordException {
+    private static BsonValue extended(JsonParser in) throws IOException, RecordMappingException {
         var text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
             out.writeStartObject();
@@ -215,18 +217,18 @@ public final class JsonToBson {
         }
         String json = unicode(text.toString());
         if (FINE_DATE.matcher(json).lookingAt()) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "a $date has more digits than the milliseconds that MongoDB keeps; send the"
                             + " time as text, and name its field in date.fields to have it cut");
         }
         try {
             return BsonDocument.parse(json).get("value");
         } catch (JsonParseException | BSONException | IllegalArgumentException e) {
-            throw new UnfitRecordException("not extended JSON: " + e.getMessage());
+            throw new RecordMappingException("not extended JSON: " + e.getMessage());
         }
     }
 
-    private static BsonValue fraction(String text) throws UnfitRecordException {
+    private static BsonValue fraction(String text) throws RecordMappingException {
         double number = Double.parseDouble(text);
         if (text.length() <= EXACT_LENGTH && text.indexOf('e') < 0 && text.indexOf('E') < 0) {
             return new BsonDouble(number);
@@ -238,11 +240,11 @@ public final class JsonToBson {
         return kept ? new BsonDouble(number) : decimal(exact);
     }
 
-    private static BsonValue decimal(BigDecimal number) throws UnfitRecordException {
+    private static BsonValue decimal(BigDecimal number) throws RecordMappingException {
         try {
             return new BsonDecimal128(new Decimal128(number));
         } catch (NumberFormatException e) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "a number has more digits than the 34 that MongoDB keeps, or is too great");
         }
     }

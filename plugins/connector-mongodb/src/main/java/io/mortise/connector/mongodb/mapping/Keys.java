@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.mapping;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.bson.BsonDocument;
@@ -20,10 +21,10 @@ final class Keys {
      * The {@code _id} in the key if it is an object that has one, as the source's keys are; else
      * the object; else the key as text.
      */
-    static BsonValue id(SinkRecord source) throws UnfitRecordException {
+    static BsonValue id(SinkRecord source) throws RecordMappingException {
         byte[] key = source.key();
         if (key == null) {
-            throw new UnfitRecordException("it has no key, which is to be the document's _id");
+            throw new RecordMappingException("it has no key, which is to be the document's _id");
         }
         if (key.length > 0 && key[0] == '{') {
             BsonValue read = JsonToBson.read(key);
@@ -35,7 +36,7 @@ final class Keys {
             return new BsonString(
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(key)).toString());
         } catch (CharacterCodingException e) {
-            throw new UnfitRecordException("its key is not UTF-8");
+            throw new RecordMappingException("its key is not UTF-8");
         }
     }
 }

@@ -4,6 +4,7 @@ package io.mortise.connector.mongodb.mapping;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 
@@ -81,13 +82,13 @@ final class TypedValues {
         } catch (IllegalArgumentException
                 | ArithmeticException
                 | DateTimeException
-                | UnfitRecordException notOfThatType) {
+                | RecordMappingException notOfThatType) {
             return value;
         }
     }
 
     private static BsonValue fromText(BsonString value, FieldType type)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         String text = value.getValue();
         return switch (type.kind()) {
             case INT32 -> new BsonInt32(Integer.parseInt(text));

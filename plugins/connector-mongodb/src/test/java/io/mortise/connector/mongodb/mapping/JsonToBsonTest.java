@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.mapping.RecordMappingException;
+
 import org.bson.BsonDocument;
 import org.bson.BsonType;
 import org.bson.BsonValue;
@@ -75,7 +77,7 @@ class JsonToBsonTest {
         assertThatThrownBy(() -> read(json)).hasMessageContaining(why);
     }
 
-    private static BsonValue date(String fraction) throws UnfitRecordException {
+    private static BsonValue date(String fraction) throws RecordMappingException {
         return JsonToBson.read(
                 ("{\"$date\": \"1970-01-01T00:00:00." + fraction + "Z\"}").getBytes(UTF_8));
     }
@@ -92,7 +94,7 @@ class JsonToBsonTest {
                 .hasMessageContaining("180 levels");
     }
 
-    private static BsonDocument read(String json) throws UnfitRecordException {
+    private static BsonDocument read(String json) throws RecordMappingException {
         return JsonToBson.document(json.getBytes(UTF_8));
     }
 }

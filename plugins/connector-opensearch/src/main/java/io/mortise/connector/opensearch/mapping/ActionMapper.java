@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 
+import io.mortise.mapping.StrictUtf8;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Settings;

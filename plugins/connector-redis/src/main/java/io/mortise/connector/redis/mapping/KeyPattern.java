@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ final class KeyPattern {
                 .anyMatch(i -> i % 2 == 1 && parts.get(i).equals("key"));
     }
 
-    byte[] of(SinkRecord source, @Nullable Value value) throws UnfitRecordException {
+    byte[] of(SinkRecord source, @Nullable Value value) throws RecordMappingException {
         var key = new ByteArrayOutputStream();
         for (int i = 0; i < parts.size(); i++) {
             String part = parts.get(i);
@@ -62,14 +63,14 @@ final class KeyPattern {
     }
 
     private static byte[] resolved(String name, SinkRecord source, @Nullable Value value)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (name.equals("topic")) {
             return source.origin().getBytes(UTF_8);
         }
         if (name.equals("key")) {
             byte[] key = source.key();
             if (key == null) {
-                throw new UnfitRecordException("it has no key, which redis.key refers to");
+                throw new RecordMappingException("it has no key, which redis.key refers to");
             }
             return key;
         }
@@ -79,7 +80,7 @@ final class KeyPattern {
             at = at == null ? null : at.get(field);
         }
         if (at == null || at.isNull()) {
-            throw new UnfitRecordException(
+            throw new RecordMappingException(
                     "its value has no field '" + path + "', which redis.key refers to");
         }
         return Value.bytes(at);

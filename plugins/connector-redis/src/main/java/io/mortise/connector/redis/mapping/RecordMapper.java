@@ -7,6 +7,7 @@ import static io.mortise.connector.redis.client.RedisClient.bytes;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.redis.mapping.Write.Step;
+import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -52,7 +53,7 @@ public final class RecordMapper {
         try {
             return ByteBuffer.wrap(
                     pattern.of(source, source.value() == null ? null : new Value(source.value())));
-        } catch (UnfitRecordException e) {
+        } catch (RecordMappingException e) {
             return null;
         }
     }
@@ -70,7 +71,7 @@ public final class RecordMapper {
             FieldTypes declared = types.read(source.headers());
             List<String> unchanged = declared.unchanged();
             if (type.equals(SinkSettings.STRING) && !unchanged.isEmpty()) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "the update does not contain the unchanged values of "
                                 + unchanged
                                 + "; write hashes, or set REPLICA IDENTITY FULL on the source"
@@ -81,20 +82,20 @@ public final class RecordMapper {
                 steps.add(new Step(Command.EXPIRE, key, bytes(expire)));
             }
             return new Write(source, keyType() == null ? null : key, steps, null);
-        } catch (UnfitRecordException e) {
+        } catch (RecordMappingException e) {
             return new Write(source, null, List.of(), e.getMessage());
         }
     }
 
-    private Step deletion(byte[] key) throws UnfitRecordException {
+    private Step deletion(byte[] key) throws RecordMappingException {
         if (type.equals(SinkSettings.HASH) || type.equals(SinkSettings.STRING)) {
             return new Step(Command.DEL, key);
         }
-        throw new UnfitRecordException("it has no value, which a " + type + " does not take");
+        throw new RecordMappingException("it has no value, which a " + type + " does not take");
     }
 
     private void add(byte[] key, Value value, List<String> removed, List<Step> steps)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         switch (type) {
             case SinkSettings.HASH -> hash(key, value.json(), removed, steps);
             case SinkSettings.STRING -> steps.add(new Step(Command.SET, key, value.bytes()));
@@ -105,7 +106,7 @@ public final class RecordMapper {
         }
     }
 
-    private byte[][] entry(byte[] key, Value value) throws UnfitRecordException {
+    private byte[][] entry(byte[] key, Value value) throws RecordMappingException {
         List<byte[]> arguments = new ArrayList<>();
         arguments.add(key);
         if (length > 0) {
@@ -130,7 +131,7 @@ public final class RecordMapper {
         try {
             JsonNode json = value.json();
             return json.isObject() ? json : null;
-        } catch (UnfitRecordException e) {
+        } catch (RecordMappingException e) {
             return null;
         }
     }
@@ -139,9 +140,9 @@ public final class RecordMapper {
      * Deletes the fields that are null or that the source has removed. Other absent fields stay.
      */
     private static void hash(byte[] key, JsonNode object, List<String> removed, List<Step> steps)
-            throws UnfitRecordException {
+            throws RecordMappingException {
         if (!object.isObject()) {
-            throw new UnfitRecordException("its value is not a JSON object");
+            throw new RecordMappingException("its value is not a JSON object");
         }
         List<byte[]> set = new ArrayList<>(List.of(key));
         List<byte[]> gone = new ArrayList<>(List.of(key));

@@ -7,6 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.mapping.RecordMappingException;
+import io.mortise.mapping.VerbatimJson;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -24,31 +27,31 @@ final class Value {
         return bytes;
     }
 
-    JsonNode json() throws UnfitRecordException {
+    JsonNode json() throws RecordMappingException {
         if (read == null) {
             try {
                 read = VerbatimJson.read(bytes);
             } catch (JsonProcessingException e) {
-                throw new UnfitRecordException("not JSON: " + e.getOriginalMessage());
+                throw new RecordMappingException("not JSON: " + e.getOriginalMessage());
             } catch (IOException e) {
-                throw new UnfitRecordException("not JSON: " + e.getMessage());
+                throw new RecordMappingException("not JSON: " + e.getMessage());
             }
         }
         return read;
     }
 
     /** Text as it is, everything else as JSON. */
-    static byte[] bytes(JsonNode value) throws UnfitRecordException {
+    static byte[] bytes(JsonNode value) throws RecordMappingException {
         return encode(VerbatimJson.text(value));
     }
 
     /** Encodes text as UTF-8 without replacing any character. */
-    static byte[] encode(String text) throws UnfitRecordException {
+    static byte[] encode(String text) throws RecordMappingException {
         int i = 0;
         while (i < text.length()) {
             int point = text.codePointAt(i);
             if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-                throw new UnfitRecordException(
+                throw new RecordMappingException(
                         "it has an unpaired surrogate, which UTF-8 cannot encode");
             }
             i += Character.charCount(point);

@@ -124,7 +124,9 @@ public final class Groups implements LeadershipListener, AutoCloseable {
                         .withAuthorizerPlugin(
                                 Optional.of(
                                         Plugin.wrapInstance(
-                                                new TopicDescribeAuthorizer(), metrics, "authorizer")))
+                                                new TopicDescribeAuthorizer(),
+                                                metrics,
+                                                "authorizer")))
                         .withPartitionMetadataClient(shareState)
                         .build();
         admission = new GroupAdmission(service, memory);

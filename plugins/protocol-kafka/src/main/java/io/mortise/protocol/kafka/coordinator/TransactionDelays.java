@@ -140,7 +140,11 @@ public final class TransactionDelays {
         }
         return all(noted.stream())
                 .thenCompose(_ -> schedules(writer, noted))
-                .thenCompose(found -> all(found.stream().map(it -> releaseOrCancel(it, commits(end, it)))))
+                .thenCompose(
+                        found ->
+                                all(
+                                        found.stream()
+                                                .map(it -> releaseOrCancel(it, commits(end, it)))))
                 .thenRun(() -> forget(writer, noted));
     }
 

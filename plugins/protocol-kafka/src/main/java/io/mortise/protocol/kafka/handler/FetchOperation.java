@@ -174,8 +174,8 @@ final class FetchOperation {
     }
 
     /**
-     * Reads one partition. Returns false if the read completes asynchronously; {@link #resumeReading} is
-     * then called again.
+     * Reads one partition. Returns false if the read completes asynchronously; {@link
+     * #resumeReading} is then called again.
      */
     private boolean read(FetchSlot slot, Partition log, int maxBytes) {
         if (connection.memory().responseRoom() < BATCH_BYTES && !connection.isNextToSend(request)) {

@@ -5,8 +5,8 @@ package io.mortise.protocol.rocketmq.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

@@ -99,7 +99,8 @@ public final class QueueReaders {
     public StoredMessageEncoder form(Topic topic) {
         return new StoredMessageEncoder(
                 topic,
-                Objects.requireNonNullElse(services.names().rocketMqName(topic.name()), topic.name()),
+                Objects.requireNonNullElse(
+                        services.names().rocketMqName(topic.name()), topic.name()),
                 storeHost,
                 services.settings().clusterName());
     }

@@ -5,8 +5,8 @@ package io.mortise.protocol.rocketmq.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.spi.broker.Topic;
 
 import java.util.List;

@@ -80,12 +80,16 @@ final class GrpcAuthenticator {
         while (!asking && !waiting.isEmpty()) {
             Waiting next = waiting.remove();
             if (!next.call.ended()) {
-                authenticate(next.call.header(AUTHORIZATION), next.call.header(DATE_TIME), next.callback);
+                authenticate(
+                        next.call.header(AUTHORIZATION),
+                        next.call.header(DATE_TIME),
+                        next.callback);
             }
         }
     }
 
-    private void authenticate(String header, String time, Security.AuthenticationCallback callback) {
+    private void authenticate(
+            String header, String time, Security.AuthenticationCallback callback) {
         String shown = header.isEmpty() || NO_ACCESS_KEY.matcher(header).lookingAt() ? "" : header;
         if (admission != null
                 && shown.equals(authorization)

@@ -6,9 +6,9 @@ import io.mortise.protocol.rocketmq.codec.Fields;
 import io.mortise.protocol.rocketmq.codec.Frames;
 import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.core.GrpcMembers;
+import io.mortise.protocol.rocketmq.grpc.wire.ClientSettings;
 import io.mortise.protocol.rocketmq.grpc.wire.ClientType;
 import io.mortise.protocol.rocketmq.grpc.wire.Requests;
-import io.mortise.protocol.rocketmq.grpc.wire.ClientSettings;
 import io.netty.util.NetUtil;
 
 import java.util.Arrays;

@@ -125,7 +125,8 @@ final class SendHandler {
         var group = new GroupId(request.caller().tenant(), name);
         if (!remoting.clients().produces(group, request.connection())) {
             String clientId =
-                    HeartbeatHandler.name(new Fields(message.properties()), Properties.REPLY_TO_CLIENT);
+                    HeartbeatHandler.name(
+                            new Fields(message.properties()), Properties.REPLY_TO_CLIENT);
             if (remoting.clients().producer(group.tenant(), clientId) == null) {
                 HeartbeatHandler.produce(remoting, request, name, clientId);
             }

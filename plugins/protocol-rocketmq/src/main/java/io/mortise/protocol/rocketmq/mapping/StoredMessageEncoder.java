@@ -58,7 +58,8 @@ public final class StoredMessageEncoder {
      * @param name the topic name that the client sees
      * @param storeHost the address at which the client reaches this broker
      */
-    public StoredMessageEncoder(Topic topic, String name, InetSocketAddress storeHost, String clusterName) {
+    public StoredMessageEncoder(
+            Topic topic, String name, InetSocketAddress storeHost, String clusterName) {
         this.topic = topic;
         this.name = name;
         byte[] bytes = name.getBytes(UTF_8);

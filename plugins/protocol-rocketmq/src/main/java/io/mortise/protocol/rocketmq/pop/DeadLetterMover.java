@@ -73,7 +73,8 @@ final class DeadLetterMover implements QueueListener {
         Map<String, String> properties = message.properties();
         properties.put(
                 Popped.DEAD_TOPIC,
-                Objects.requireNonNullElse(services.names().rocketMqName(topic.name()), topic.name()));
+                Objects.requireNonNullElse(
+                        services.names().rocketMqName(topic.name()), topic.name()));
         properties.computeIfAbsent(
                 Popped.DEAD_MESSAGE_ID, _ -> properties.get(Properties.UNIQUE_KEY));
         var broker =

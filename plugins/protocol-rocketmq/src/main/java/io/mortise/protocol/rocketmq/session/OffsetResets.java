@@ -95,7 +95,9 @@ public final class OffsetResets {
     }
 
     private @Nullable Reset pendingReset(GroupId group, Topic topic, int partition) {
-        return pendingReset.isEmpty() ? null : pendingReset.get(new Key(group, topic.id(), partition));
+        return pendingReset.isEmpty()
+                ? null
+                : pendingReset.get(new Key(group, topic.id(), partition));
     }
 
     /**

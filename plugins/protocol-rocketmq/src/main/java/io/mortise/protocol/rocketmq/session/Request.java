@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.rocketmq.codec.Command;
 import io.mortise.protocol.rocketmq.codec.Fields;
-import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.JsonReader;
+import io.mortise.protocol.rocketmq.codec.JsonWriter;
 import io.mortise.protocol.rocketmq.codec.MalformedException;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.Caller;

@@ -41,7 +41,9 @@ final class ConsumerRows {
                 "prefetch_count", consumer.terms().prefetch(),
                 "arguments", Tables.json(consumer.terms().arguments()),
                 "consumer_timeout", Math.max(0, timeoutMillis(connection, consumer)),
-                "queue", ManagementJson.object("name", consumer.queue(), "vhost", connection.virtualHost()),
+                "queue",
+                        ManagementJson.object(
+                                "name", consumer.queue(), "vhost", connection.virtualHost()),
                 "channel_details",
                         ManagementJson.object(
                                 "connection_name", connection.name(),

@@ -30,7 +30,10 @@ final class GlobalParameterRoutes {
         routes.add("GET", "/global-parameters/{name}", it::show);
         routes.add("PUT", "/global-parameters/{name}", it::put);
         routes.add("DELETE", "/global-parameters/{name}", it::delete);
-        routes.add("GET", "/cluster-name", _ -> ManagementJson.object("name", it.parameters.clusterName()));
+        routes.add(
+                "GET",
+                "/cluster-name",
+                _ -> ManagementJson.object("name", it.parameters.clusterName()));
         routes.add("PUT", "/cluster-name", it::rename);
     }
 

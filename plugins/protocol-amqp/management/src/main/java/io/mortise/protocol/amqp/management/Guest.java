@@ -75,7 +75,10 @@ final class Guest {
                 NAME);
     }
 
-    /** Revokes the permissions that {@link #createIfUnsecured} granted to clients without credentials. */
+    /**
+     * Revokes the permissions that {@link #createIfUnsecured} granted to clients without
+     * credentials.
+     */
     void forget() {
         access.change(withoutCredentials(), List.of()).toCompletableFuture().join();
     }

@@ -64,7 +64,8 @@ final class HealthRoutes {
     }
 
     private static Answer failed(String reason, String what, Object value) {
-        return new Answer(503, ManagementJson.object("status", "failed", "reason", reason, what, value));
+        return new Answer(
+                503, ManagementJson.object("status", "failed", "reason", reason, what, value));
     }
 
     /** Checks for the only kind of alarm: a log directory that is offline or nearly full. */
@@ -127,7 +128,8 @@ final class HealthRoutes {
                 ? OK
                 : new Answer(
                         503,
-                        ManagementJson.object("status", "failed", "reason", "the AMQP listener is not open"));
+                        ManagementJson.object(
+                                "status", "failed", "reason", "the AMQP listener is not open"));
     }
 
     private Set<String> openProtocols() {

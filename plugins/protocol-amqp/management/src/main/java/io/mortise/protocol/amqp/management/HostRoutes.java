@@ -75,7 +75,8 @@ final class HostRoutes {
         if (said.defaultQueueType() != null) {
             metadata.put("default_queue_type", said.defaultQueueType());
         }
-        Map<String, @Nullable Object> about = ManagementJson.object("name", VirtualHosts.name(tenant));
+        Map<String, @Nullable Object> about =
+                ManagementJson.object("name", VirtualHosts.name(tenant));
         about.putAll(metadata);
         about.put("metadata", metadata);
         return about;

@@ -12,8 +12,8 @@ import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.management.Permissions.Permission;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.session.Limits;
-import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.protocol.amqp.session.Limits.Subject;
+import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
 

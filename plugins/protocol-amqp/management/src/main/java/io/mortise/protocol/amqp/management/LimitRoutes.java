@@ -4,8 +4,8 @@ package io.mortise.protocol.amqp.management;
 
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.session.Limits;
-import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.protocol.amqp.session.Limits.Subject;
+import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.UserStore;
 import io.mortise.spi.security.UserStore.StoredUser;

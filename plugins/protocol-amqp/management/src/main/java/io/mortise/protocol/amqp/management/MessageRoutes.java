@@ -158,7 +158,8 @@ final class MessageRoutes {
         }
         return new Answer(
                 503,
-                ManagementJson.object("status", "failed", "reason", "the test message was not received"));
+                ManagementJson.object(
+                        "status", "failed", "reason", "the test message was not received"));
     }
 
     // Properties, under their AMQP names with underscores

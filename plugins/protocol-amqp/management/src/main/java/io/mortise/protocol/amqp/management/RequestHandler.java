@@ -104,7 +104,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             boolean keepAlive) {
         Request request = verdict.request();
         try (Registration _ = turns.await(request, body.length)) {
-            boolean onlyReads = request.method().equals("GET") || RequestPermits.getsMessages(request);
+            boolean onlyReads =
+                    request.method().equals("GET") || RequestPermits.getsMessages(request);
             if (onlyReads && !context.channel().isActive()) {
                 return; // the client gave up while it waited
             }

@@ -137,8 +137,13 @@ class ListingTest {
                 .isEqualTo(Map.of("name", "orders.eu", "arguments", Map.of("x-max-length", 5L)));
         assertThat(names(page(Map.of("page", "1", "columns", "name")))).hasSize(4);
         Map<String, @Nullable Object> deep =
-                ManagementJson.object("a", ManagementJson.object("b", ManagementJson.object("c", 1, "d", 2), "e", null));
+                ManagementJson.object(
+                        "a",
+                        ManagementJson.object(
+                                "b", ManagementJson.object("c", 1, "d", 2), "e", null));
         assertThat(Listing.columns(Map.of("columns", "a.b.c,a.e"), deep))
-                .isEqualTo(ManagementJson.object("a", ManagementJson.object("b", Map.of("c", 1), "e", null)));
+                .isEqualTo(
+                        ManagementJson.object(
+                                "a", ManagementJson.object("b", Map.of("c", 1), "e", null)));
     }
 }

@@ -21,7 +21,8 @@ class RatesTest {
     }
 
     private static Map<String, @Nullable Object> told(long count, double rate) {
-        return ManagementJson.object("publish", count, "publish_details", ManagementJson.object("rate", rate));
+        return ManagementJson.object(
+                "publish", count, "publish_details", ManagementJson.object("rate", rate));
     }
 
     @Test

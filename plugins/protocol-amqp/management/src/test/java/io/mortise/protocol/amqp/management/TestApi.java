@@ -79,7 +79,9 @@ public final class TestApi {
                         hosts);
         Call call = new Call(caller, found.variables(), query, null, body.getBytes(UTF_8));
         Object said = found.handler().answer(call);
-        return said instanceof Answer answer ? answer.status() : ManagementJson.read(ManagementJson.write(said));
+        return said instanceof Answer answer
+                ? answer.status()
+                : ManagementJson.read(ManagementJson.write(said));
     }
 
     @Nullable Object get(String path) {

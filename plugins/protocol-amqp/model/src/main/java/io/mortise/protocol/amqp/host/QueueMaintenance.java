@@ -57,7 +57,8 @@ final class QueueMaintenance implements InternalPublisher.Events {
         this.host = host;
         this.context = context;
         this.publisher =
-                new InternalPublisher(tenant, context.broker().messages(), context.scheduler(), this);
+                new InternalPublisher(
+                        tenant, context.broker().messages(), context.scheduler(), this);
         this.deadLetters =
                 new DeadLetters(
                         host,

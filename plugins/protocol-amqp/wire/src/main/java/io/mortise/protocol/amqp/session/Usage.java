@@ -4,8 +4,8 @@ package io.mortise.protocol.amqp.session;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
-import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.protocol.amqp.session.Limits.Subject;
+import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.MemoryBudget;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
-import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.protocol.amqp.session.Limits.Subject;
+import io.mortise.protocol.amqp.session.Limits.What;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.testing.MemoryDefinitions;

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.connector.file.mapping;
+package io.mortise.mapping;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
@@ -19,7 +19,7 @@ import java.io.IOException;
  * Parses JSON that will be written as text again. Numbers stay raw text, because a BigDecimal would
  * print 0.00000000 as 0E-8 and lose the sign of -0.0.
  */
-final class VerbatimJson {
+public final class VerbatimJson {
     private static final JsonFactory JSON = new JsonFactory();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -30,7 +30,7 @@ final class VerbatimJson {
      *
      * @throws IOException if the bytes are not one JSON value, or an object repeats a name
      */
-    static JsonNode read(byte[] bytes) throws IOException {
+    public static JsonNode read(byte[] bytes) throws IOException {
         try (JsonParser parser = StrictUtf8.parser(JSON, bytes)) {
             if (parser.nextToken() == null) {
                 throw new JsonParseException(parser, "it is empty");
@@ -70,7 +70,7 @@ final class VerbatimJson {
     }
 
     /** Returns a string without its quotes, and any other value as JSON. */
-    static String text(JsonNode value) {
+    public static String text(JsonNode value) {
         if (value instanceof POJONode node && node.getPojo() instanceof RawValue raw) {
             return raw.rawValue().toString();
         }

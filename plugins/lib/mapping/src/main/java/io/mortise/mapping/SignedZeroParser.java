@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.connector.s3;
+package io.mortise.mapping;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -9,8 +9,8 @@ import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import java.io.IOException;
 
 /** Keeps the sign of -0.0 in a tree whose other fractions are BigDecimals. */
-final class SignedZeroParser extends JsonParserDelegate {
-    SignedZeroParser(JsonParser parser) {
+public final class SignedZeroParser extends JsonParserDelegate {
+    public SignedZeroParser(JsonParser parser) {
         super(parser);
     }
 

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.formats.wire;
+package io.mortise.mapping;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,11 +14,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
 /** Rejects invalid UTF-8 that Jackson accepts: it would read the overlong form C1 81 as "A". */
-final class StrictUtf8 {
+public final class StrictUtf8 {
     private StrictUtf8() {}
 
     /** Creates a parser. The bytes are not checked if Jackson detects UTF-16 or UTF-32. */
-    static JsonParser parser(JsonFactory factory, byte[] json) throws IOException {
+    public static JsonParser parser(JsonFactory factory, byte[] json) throws IOException {
         JsonParser parser = factory.createParser(json);
         if (parser instanceof UTF8StreamJsonParser && !isValid(json)) {
             parser.close();

@@ -228,7 +228,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     }
 
     @Override
-    public void proceed() {
+    public void resume() {
         if (!ended) {
             taker.proceed();
         }
@@ -356,7 +356,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     public void loaded(FetchedBatches batches) {
         if (feed.closed()) {
             batches.close();
-            proceed();
+            resume();
             return;
         }
         select(); // a filter may have been added during the read

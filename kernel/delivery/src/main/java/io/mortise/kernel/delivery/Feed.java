@@ -210,8 +210,12 @@ public final class Feed implements LogCursor.Reader {
         entry.activate();
     }
 
-    /** Requests a run of this feed. Thread-safe. */
     @Override
+    public void resume() {
+        requestRun();
+    }
+
+    /** Requests a run of this feed. Thread-safe. */
     public void requestRun() {
         activate();
         owner.runner().schedule();
@@ -260,7 +264,7 @@ public final class Feed implements LogCursor.Reader {
                 && (closed || committed() != waitingAt || cursor.end() != waitingEnd)) {
             Set<CatchUpReader> woken = waiting;
             waiting = Set.of();
-            woken.forEach(CatchUpReader::proceed);
+            woken.forEach(CatchUpReader::resume);
         }
     }
 

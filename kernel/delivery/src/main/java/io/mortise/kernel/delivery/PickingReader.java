@@ -133,7 +133,7 @@ public final class PickingReader implements LogCursor.Reader {
     }
 
     @Override
-    public void proceed() {
+    public void resume() {
         picker.proceed();
     }
 

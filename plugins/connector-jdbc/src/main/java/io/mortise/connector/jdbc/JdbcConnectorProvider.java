@@ -11,7 +11,7 @@ import io.mortise.spi.plugin.PluginContext;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Entry of the plugin. */
+/** Provides the JDBC sink and source connectors. */
 public final class JdbcConnectorProvider implements ConnectorProvider {
     private volatile List<Connector> connectors = List.of();
 

@@ -19,7 +19,7 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.List;
 
-/** Rows of MySQL, MariaDB or PostgreSQL, written with their offsets. */
+/** Writes records to MySQL, MariaDB or PostgreSQL, in one transaction with their offsets. */
 final class JdbcSinkConnector implements SinkConnector {
     private final Drivers drivers;
 

@@ -15,7 +15,7 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.List;
 
-/** Rows of MySQL, MariaDB or PostgreSQL, asked for again and again. */
+/** Polls MySQL, MariaDB or PostgreSQL for the rows of tables or of a query. */
 final class JdbcSourceConnector implements SourceConnector {
     private final Drivers drivers;
 
@@ -55,7 +55,7 @@ final class JdbcSourceConnector implements SourceConnector {
                 : Guarantee.EXACTLY_ONCE;
     }
 
-    /** Which tables there are is not known before a task asks. */
+    /** Uses the maximum unless a query is set: tables are not known until a task connects. */
     @Override
     public int tasks(Settings settings, int most) {
         return settings.has("query") ? 1 : most;

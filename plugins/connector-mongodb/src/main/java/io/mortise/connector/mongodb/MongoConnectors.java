@@ -15,7 +15,7 @@ import org.bson.codecs.BsonDocumentCodec;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What this plugin offers. */
+/** Provides the MongoDB sink and source connectors. */
 public final class MongoConnectors implements ConnectorProvider {
     @Override
     public Registration start(PluginContext context, Path directory) {

@@ -7,16 +7,18 @@ import java.util.List;
 /**
  * A column as the database describes it.
  *
- * @param type as the database writes it, e.g. {@code numeric(10,2)}
- * @param size characters of a text, digits of a decimal, bits of a whole number or of the numbers
- *     in JSON, the fixed length of binary values, or M of MySQL's {@code float(M,D)}; 0: no limit
- * @param digits after the point, of a decimal, of money, of a {@code float(M,D)} or of seconds
- * @param unsigned a whole number that is never negative
- * @param labels of a MySQL enum or set, which would accept similar texts and numbers as labels
- * @param nullable whether it takes NULL
- * @param filledIn whether the database gives it a value when none is given
- * @param computed whether nobody can give it a value
- * @param text what is to be known of its characters
+ * @param type the SQL type as the database reports it, e.g. {@code numeric(10,2)}
+ * @param size the maximum characters of a text, the precision of a decimal, the bits of an integer
+ *     or of the numbers in JSON, the fixed length of binary values, or M of MySQL's {@code
+ *     float(M,D)}; 0 if there is no limit
+ * @param digits the fractional digits of a decimal, of money, of a {@code float(M,D)} or of seconds
+ * @param unsigned whether the column is an unsigned integer
+ * @param labels the labels of a MySQL enum or set; MySQL would also accept similar texts and
+ *     numbers as labels
+ * @param nullable whether the column accepts NULL
+ * @param filledIn whether the database supplies a value if an insert has none
+ * @param computed whether the column is generated and cannot be written
+ * @param text the properties of the column's character set and collation
  */
 public record Column(
         String name,
@@ -34,14 +36,14 @@ public record Column(
         labels = List.copyOf(labels);
     }
 
-    /** What values it takes. */
+    /** The category of a column's SQL type. */
     public enum Kind {
         BOOLEAN,
         INTEGER,
         DECIMAL,
         /** Binary floating point of 4 bytes. */
         SINGLE,
-        /** Of 8. */
+        /** Binary floating point of 8 bytes. */
         DOUBLE,
         TEXT,
         BYTES,
@@ -49,32 +51,32 @@ public record Column(
         TIME,
         /** Date and time without a zone. */
         LOCAL_TIMESTAMP,
-        /** A moment, whatever the zone in which it is shown. */
+        /** An instant, independent of the time zone in which it is displayed. */
         TIMESTAMP,
         JSON,
-        /** Of one dimension or several. */
+        /** An array of one or more dimensions. */
         ARRAY,
-        /** The database reads it from text. */
+        /** Any other type. The database parses its values from text. */
         OTHER
     }
 
-    /** What is to be known of a text column's character set and collation. */
+    /** The properties of a text column's character set and collation. */
     public enum Characters {
-        /** Every character, and texts are equal only if all their characters are. */
+        /** Stores all Unicode characters and compares texts exactly. */
         EXACT,
-        /** Texts that differ, in case for example, may be equal. */
+        /** Different texts may compare as equal, for example if they differ only in case. */
         FOLDED,
-        /** As {@link #FOLDED}; characters beyond U+FFFF do not fit. */
+        /** Compares like {@link #FOLDED}, and cannot store characters beyond U+FFFF. */
         FOLDED_BASIC_PLANE,
-        /** Characters beyond U+FFFF do not fit. */
+        /** Cannot store characters beyond U+FFFF. */
         BASIC_PLANE;
 
-        /** Whether a comparison may find two different texts equal. */
+        /** Returns true if the collation may treat two different texts as equal. */
         public boolean folded() {
             return this == FOLDED || this == FOLDED_BASIC_PLANE;
         }
 
-        /** Whether characters beyond U+FFFF do not fit. */
+        /** Returns true if the column cannot store characters beyond U+FFFF. */
         public boolean basicPlane() {
             return this == BASIC_PLANE || this == FOLDED_BASIC_PLANE;
         }

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
-/** One connection to a database, without auto-commit. One thread at a time. */
+/** A database connection with auto-commit disabled. Not thread-safe. */
 public final class Database implements AutoCloseable {
     private final Drivers.Lease lease;
     private final Dialect dialect;
@@ -31,9 +31,9 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * Connects.
+     * Opens a connection.
      *
-     * @param url one that {@link Dialect#of} knows
+     * @param url a JDBC URL that {@link Dialect#of} supports
      */
     public static Database open(Drivers drivers, String url, String user, String password)
             throws SQLException {
@@ -88,7 +88,7 @@ public final class Database implements AutoCloseable {
         return dialect;
     }
 
-    /** Looks a table up; null: there is none. */
+    /** Returns the definition of a table, or null if it does not exist. Commits the transaction. */
     public @Nullable Table describe(String table) throws SQLException {
         Table found = dialect.describe(connection, table);
         connection.commit();
@@ -96,9 +96,9 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * The columns of what may stand behind FROM.
+     * Returns the result columns of a query. Commits the transaction.
      *
-     * @param from a query in parentheses with a name
+     * @param from the query in parentheses with an alias, as in a FROM clause
      */
     public List<Column> describeQuery(String from) throws SQLException {
         List<Column> columns = new ArrayList<>();
@@ -114,10 +114,11 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * What a failure means to the broker.
+     * Translates an SQL failure into the exception that the broker expects.
      *
-     * @param what was not possible
-     * @return to throw; does not return if nothing but the operator can help
+     * @param what the start of the message, such as "cannot write"
+     * @return the exception to throw if a retry may succeed
+     * @throws RefusedException if the failure is not retriable
      */
     public static RetriableException translated(Dialect dialect, String what, SQLException e) {
         if (dialect.retriable(e)) {
@@ -126,7 +127,7 @@ public final class Database implements AutoCloseable {
         throw new RefusedException(Reason.INVALID_CONFIG, what + ": " + text(e));
     }
 
-    /** In one line. */
+    /** Returns the SQLSTATE and message of a failure as a single line. */
     public static String text(SQLException failure) {
         SQLException cause =
                 failure.getNextException() == null ? failure : failure.getNextException();

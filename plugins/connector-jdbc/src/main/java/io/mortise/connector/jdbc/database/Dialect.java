@@ -20,17 +20,19 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What one kind of database wants to be told, and how. One for each connection. */
+/**
+ * The SQL syntax and driver behaviour of a database product. Each connection has its own instance.
+ */
 public abstract class Dialect {
-    /** Longest time without an answer from the database. */
+    /** The maximum time to wait for a response from the database. */
     static final int ANSWER_SECONDS = 60;
 
-    /** Longest time for which a statement waits for others: less than that. */
+    /** The maximum time that a statement waits for a lock. Less than {@link #ANSWER_SECONDS}. */
     static final int LOCK_SECONDS = 50;
 
     static final int CONNECT_SECONDS = 10;
 
-    /** The dialect of a URL, or null if it is of none that the connector knows. */
+    /** Returns the dialect for a JDBC URL, or null if the database is not supported. */
     public static @Nullable Dialect of(String url) {
         if (url.startsWith("jdbc:postgresql:")) {
             return new PostgreSql();
@@ -41,24 +43,28 @@ public abstract class Dialect {
         return url.startsWith("jdbc:mariadb:") ? new MySql(DriverKind.MARIADB) : null;
     }
 
-    /** Which driver it needs. */
+    /** Returns the JDBC driver that this dialect requires. */
     public abstract DriverKind driver();
 
-    /** The URL without what would change how the connector's own statements are sent. */
+    /**
+     * Returns the URL without options that would change how the connector's statements are sent.
+     */
     String url(String given) {
         return given;
     }
 
-    /** Sets what the driver is to know; what the URL says wins. */
+    /** Sets default driver properties. Options in the URL take precedence. */
     abstract void configure(Properties properties);
 
-    /** Has the session refuse what it would otherwise cut or bend. */
+    /**
+     * Configures a new session, so that it rejects values instead of truncating or altering them.
+     */
     abstract void prepare(Connection connection) throws SQLException;
 
-    /** A name as a statement has it. */
+    /** Quotes an identifier for use in a statement. */
     public abstract String quoted(String name);
 
-    /** A table's name, with its schema if there is one. */
+    /** Quotes a table name, which may be qualified with a schema. */
     public final String quotedTable(String table) {
         return Stream.of(table.split("\\.", 2)).map(this::quoted).collect(Collectors.joining("."));
     }
@@ -67,14 +73,18 @@ public abstract class Dialect {
         return names.stream().map(this::quoted).collect(Collectors.joining(", "));
     }
 
-    /** Looks a table up as a statement would find it; null: there is none. */
+    /**
+     * Returns the definition of the table that a statement with this name would use, or null if
+     * there is none.
+     */
     public abstract @Nullable Table describe(Connection connection, String table)
             throws SQLException;
 
     /**
-     * A statement that inserts rows.
+     * Returns a statement that inserts rows.
      *
-     * @param keys a row that has these columns already is updated; empty: it is refused
+     * @param keys the key columns by which an existing row is updated; if empty, the database
+     *     rejects duplicates
      */
     public final String insert(Table table, List<Column> columns, List<String> keys, int rows) {
         String row = "(" + marks(columns.size()) + ")";
@@ -89,12 +99,12 @@ public abstract class Dialect {
                 + (keys.isEmpty() ? "" : update(table, columns, keys));
     }
 
-    /** Between the columns and their values: that these go even into an identity column. */
+    /** Returns the clause before VALUES that allows explicit values in identity columns. */
     String overriding() {
         return "";
     }
 
-    /** The part of an insert that says what becomes of a row that is there. */
+    /** Returns the clause that makes an INSERT update a row whose key already exists. */
     abstract String update(Table table, List<Column> columns, List<String> keys);
 
     /** Returns a statement that sets columns of the row with a key. */
@@ -110,7 +120,7 @@ public abstract class Dialect {
                 + keys.stream().map(this::equal).collect(Collectors.joining(" AND "));
     }
 
-    /** A statement that deletes the rows with these keys. */
+    /** Returns a statement that deletes rows by key. */
     public final String delete(Table table, List<Column> keys, int rows) {
         String row = keys.stream().map(this::equal).collect(Collectors.joining(" AND ", "(", ")"));
         return "DELETE FROM "
@@ -119,12 +129,12 @@ public abstract class Dialect {
                 + String.join(" OR ", Stream.generate(() -> row).limit(rows).toList());
     }
 
-    /** A condition that holds if a column has a value, and no other that is merely like it. */
+    /** Returns a condition that matches a column's value exactly, whatever its collation. */
     String equal(Column column) {
         return quoted(column.name()) + " = ?";
     }
 
-    /** How often {@link #equal} wants the value. */
+    /** Returns the number of parameters in {@link #equal}. All of them take the same value. */
     public int marksOfEqual(Column column) {
         return 1;
     }
@@ -133,74 +143,78 @@ public abstract class Dialect {
         return String.join(", ", Stream.generate(() -> "?").limit(count).toList());
     }
 
-    /** Whether one statement may name the same key twice. */
+    /** Returns true if one upsert statement may contain the same key twice. */
     public abstract boolean takesKeyTwice();
 
-    /** Whether statements of a batch are sent without waiting for each other. */
+    /**
+     * Returns true if the driver sends the statements of a batch without waiting for each result.
+     */
     public abstract boolean pipelines();
 
-    /** Sets a value that fits the column. */
+    /** Binds a value that has already been converted for the column. */
     public abstract void bind(
             PreparedStatement statement, int place, Column column, @Nullable Object value)
             throws SQLException;
 
-    /** The database is away, busy or chose a victim: the same again may work. */
+    /**
+     * Returns true if a retry may succeed, as after a lost connection, an overload or a deadlock.
+     */
     public abstract boolean retriable(SQLException failure);
 
-    /** The row itself is at fault: another row may go in. */
+    /** Returns true if the row's data caused the failure, so other rows may still be written. */
     public abstract boolean rowAtFault(SQLException failure);
 
     /**
-     * Why a row was refused, for people.
+     * Returns a message for users that explains why the database rejected a row.
      *
-     * @param upsert whether the row would have been updated if its key had been there
+     * @param upsert whether the row was written with an upsert
      */
     public String refusal(SQLException failure, boolean upsert) {
         return Database.text(failure);
     }
 
-    /** Until the end of the transaction, has constraints checked that would be checked there. */
+    /** Checks deferred constraints now, and after each further statement of this transaction. */
     public void checkDeferred(Connection connection) throws SQLException {}
 
-    /** Bytes that a statement may have. */
+    /** Returns the maximum size of a statement in bytes. */
     public abstract long longestStatement(Connection connection) throws SQLException;
 
-    /** Statement that makes the table of positions. */
+    /** Returns the statement that creates the table {@code mortise_offsets}. */
     abstract String createPositions();
 
-    /** The type of a new column, as a statement has it. */
+    /** Returns the SQL type for a new column. */
     public abstract String type(FieldType type, boolean key);
 
     /** Returns the type for whole numbers beyond 64 bits. */
     public abstract FieldType largeInteger();
 
-    /** Part of ALTER TABLE that gives a column a type, which none but nullable ones are given. */
+    /** Returns the ALTER TABLE clause that changes a column's type. Only for nullable columns. */
     public abstract String retype(String column, String type);
 
-    /** Behind the columns of a new table. */
+    /** Returns the options that follow the column list in CREATE TABLE. */
     public String tableOptions() {
         return "";
     }
 
-    /** Names of the tables of users that a statement finds without a schema. */
+    /** Returns the names of the user tables that are visible without a schema qualifier. */
     public abstract List<String> tables(Connection connection) throws SQLException;
 
-    /** A column of a result, as far as it is known of one. */
+    /** Describes a result set column, as far as the result set metadata allows. */
     abstract Column ofResult(ResultSetMetaData result, int place) throws SQLException;
 
-    /** Rows that the driver keeps in memory, as {@link Statement#setFetchSize} wants to be told. */
+    /** Returns the argument for {@link Statement#setFetchSize}, which limits the buffered rows. */
     public int fetchSize() {
         return 100;
     }
 
     /**
-     * A value as text: numbers with all their digits, dates and times as ISO 8601 writes them, a
-     * moment in UTC.
+     * Returns a value as text, or null for NULL. Numbers keep all digits, dates and times are in
+     * ISO 8601, and instants are in UTC.
      */
     public abstract @Nullable String text(ResultSet row, int place, Column column)
             throws SQLException;
 
-    /** Sets what {@link #text} answered, to compare it with the column. */
+    /** Binds a value returned by {@link #text}, for comparison with the column. */
     public abstract void bindText(
             PreparedStatement statement, int place, Column column, String text) throws SQLException;
 
@@ -241,17 +255,17 @@ public abstract class Dialect {
                 });
     }
 
-    /** A question to the database. */
+    /** A database query that can be run repeatedly. */
     public interface Query<T> {
         T run() throws SQLException;
     }
 
     /**
-     * Starts to watch the transactions that are writing to a table now.
+     * Starts to watch the transactions that are currently writing to a table.
      *
      * @param from a quoted table, or a query in parentheses
      * @param count counts the rows that are waiting to be read
-     * @return tells whether one of these transactions is still open
+     * @return a query that returns true while one of these transactions is still open
      */
     public abstract Query<Boolean> watchWriters(
             Connection connection, String from, Query<Long> count) throws SQLException;

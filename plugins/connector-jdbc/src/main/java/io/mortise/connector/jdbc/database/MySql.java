@@ -28,11 +28,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** MySQL 8.0.19 and later, and MariaDB 10.5 and later, by either driver. */
+/** The dialect for MySQL 8.0.19 and later and MariaDB 10.5 and later, with either driver. */
 final class MySql extends Dialect {
     /**
-     * Refuses what does not fit instead of cutting it, keeps 0 in an AUTO_INCREMENT column, and
-     * leaves the one mode that the driver has adapted to.
+     * Makes the session reject invalid values instead of truncating them, and keep 0 in an
+     * AUTO_INCREMENT column. NO_BACKSLASH_ESCAPES is preserved because the driver has adapted to
+     * it.
      */
     private static final String SESSION =
             "SET SESSION time_zone = '+00:00', lock_wait_timeout = "
@@ -54,7 +55,7 @@ final class MySql extends Dialect {
                     + OF_TABLE
                     + " ORDER BY ordinal_position";
 
-    /** Of those that an upsert can name: whole columns that are never NULL. */
+    /** Lists unique indexes. An upsert can use only those on whole, NOT NULL columns. */
     private static final String UNIQUE =
             "SELECT index_name, column_name, sub_part, nullable FROM information_schema.statistics"
                     + OF_TABLE
@@ -82,8 +83,8 @@ final class MySql extends Dialect {
                     1020, // record has changed since last read
                     1021, // disk full
                     1040, // too many connections
-                    1054, // no such column any more
-                    1146, // no such table any more
+                    1054, // column no longer exists
+                    1146, // table no longer exists
                     1053, // server shutdown in progress
                     1114, // table full
                     1129, // host blocked for a while
@@ -96,24 +97,24 @@ final class MySql extends Dialect {
                     1615, // statement needs to be prepared again
                     1792, // read-only transaction
                     1836, // read-only mode
-                    1969, // longest statement time, MariaDB
-                    3024, // longest execution time
+                    1969, // statement time limit exceeded, MariaDB
+                    3024, // execution time limit exceeded
                     3032, // offline mode
-                    3572, // locked, and not waited for
+                    3572, // lock not available with NOWAIT
                     4031); // disconnected for inactivity
 
-    /** What has no SQLSTATE of class 22 or 23 though it is the row's fault. */
+    /** Error codes that are caused by a row's data but have no SQLSTATE of class 22 or 23. */
     private static final Set<Integer> ROW =
             Set.of(
                     1118, // row too large
                     1265, // data truncated
                     1300, // not in the character set
                     1364, // no default
-                    1366, // not in the character set, no number
-                    1411, // not what a function takes
+                    1366, // invalid character or number
+                    1411, // invalid function argument
                     1416, // not a geometry
                     1526, // no partition for the value
-                    1644, // what a trigger raises
+                    1644, // error raised by a trigger
                     1690, // out of range
                     3819, // check constraint
                     4025); // check constraint, MariaDB
@@ -281,7 +282,7 @@ final class MySql extends Dialect {
                 characters(row.getString(11), row.getString(12)));
     }
 
-    /** MariaDB says NULL where there is none. */
+    /** MariaDB reports the text NULL for a column without a default. */
     private static boolean hasDefault(@Nullable String text) {
         return text != null && !text.equals("NULL");
     }
@@ -325,7 +326,10 @@ final class MySql extends Dialect {
         };
     }
 
-    /** Of {@code enum('a','b')}; another text that is a number would be taken for a place. */
+    /**
+     * Parses the labels of a type such as {@code enum('a','b')}. MySQL would treat a numeric text
+     * that is not a label as an index into the labels.
+     */
     private static List<String> labels(String type) {
         String inner = type.substring(type.indexOf('(') + 2, type.lastIndexOf(')') - 1);
         return Stream.of(inner.split("','", -1)).map(label -> label.replace("''", "'")).toList();
@@ -344,9 +348,9 @@ final class MySql extends Dialect {
     }
 
     /**
-     * ON DUPLICATE KEY also finds rows that merely share another unique index, or whose key is only
-     * alike by the collation. Then the key would become NULL, which it may not: the statement
-     * fails, and no other row is written over.
+     * ON DUPLICATE KEY also matches rows that share only another unique index, or whose key is
+     * equal only under the collation. In those cases this clause sets the key to NULL, so the
+     * statement fails instead of overwriting the other row.
      */
     @Override
     String update(Table table, List<Column> columns, List<String> keys) {
@@ -387,7 +391,7 @@ final class MySql extends Dialect {
         return column.kind() == Kind.TEXT ? "CAST(" + expression + " AS BINARY)" : expression;
     }
 
-    /** By the index, then to the letter. */
+    /** Compares text twice: by collation, so that the index is used, and then exactly. */
     @Override
     String equal(Column column) {
         String name = quoted(column.name());
@@ -438,7 +442,7 @@ final class MySql extends Dialect {
         }
     }
 
-    /** MariaDB reads no offset; the session's zone is UTC. */
+    /** Removes the UTC offset, which MariaDB cannot parse. The session's time zone is UTC. */
     private static String text(Column column, String value) {
         return column.kind() == Kind.TIMESTAMP && value.endsWith("+00:00")
                 ? value.substring(0, value.length() - "+00:00".length())
@@ -465,7 +469,8 @@ final class MySql extends Dialect {
     }
 
     /**
-     * No NULL comes here for a column that takes none, so it is what {@link #update} made of it.
+     * NULL is never bound to a NOT NULL column, so that error comes from the key check in {@link
+     * #update}.
      */
     @Override
     public String refusal(SQLException failure, boolean upsert) {
@@ -491,7 +496,9 @@ final class MySql extends Dialect {
                 + " ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
     }
 
-    /** Keys are told apart to the letter; an index takes 3072 bytes. */
+    /**
+     * Text keys get a binary collation. Keys have a limited length, as an index allows 3072 bytes.
+     */
     @Override
     public String type(FieldType type, boolean key) {
         if (type.array()) {
@@ -513,7 +520,7 @@ final class MySql extends Dialect {
             case BYTES -> key ? "varbinary(255)" : "longblob";
             case DATE -> "date";
             case TIME, DURATION -> "time(6)";
-            case LOCAL_TIMESTAMP, TIMESTAMP -> "datetime(6)"; // a timestamp ends in 2038
+            case LOCAL_TIMESTAMP, TIMESTAMP -> "datetime(6)"; // MySQL's timestamp ends in 2038
             case JSON, JSON_TEXT -> "json";
             default -> key ? "varchar(255) COLLATE utf8mb4_bin" : "longtext";
         };
@@ -614,7 +621,7 @@ final class MySql extends Dialect {
                 Column.Characters.EXACT);
     }
 
-    /** MySQL's driver reads the whole result at once, or each row when it is asked for. */
+    /** MySQL's driver either buffers the whole result or, with MIN_VALUE, streams row by row. */
     @Override
     public int fetchSize() {
         return driver == DriverKind.MYSQL ? Integer.MIN_VALUE : super.fetchSize();

@@ -16,17 +16,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Table {@code mortise_offsets}: per connector, topic and partition the next offset and the epoch
- * of the task that writes it. It changes in the transaction that writes the rows. A task takes its
- * partitions when it starts; one with an older epoch cannot commit from then on.
+ * Stores a sink's positions in the table {@code mortise_offsets}: for each connector, topic and
+ * partition, the next offset and the epoch of the writing task. Offsets are updated in the
+ * transaction that writes the rows. A task claims its partitions when it starts, which fences tasks
+ * with an older epoch.
  */
 public final class Positions {
     private static final String TABLE = "mortise_offsets";
 
-    /** SQLSTATE of a transaction that gave way to another one. */
+    /** The SQLSTATE of a transaction that was rolled back because it conflicted with another. */
     private static final String VICTIM = "40001";
 
-    /** Taken, and nothing is written yet. */
+    /** The offset of a partition that is claimed but has no written records yet. */
     private static final long NONE = -1;
 
     private final Database database;
@@ -34,7 +35,7 @@ public final class Positions {
     private final String connector;
     private final long epoch;
 
-    /** `partition` is a word of MySQL's. */
+    /** The quoted column name {@code partition}, which is a reserved word in MySQL. */
     private final String partition;
 
     private final Map<SinkPartition, Long> known = new HashMap<>();
@@ -47,7 +48,7 @@ public final class Positions {
         this.partition = database.dialect().quoted("partition");
     }
 
-    /** Makes the table if need be, or what 0.3 made of it into what it is. */
+    /** Creates the table if it is missing, or adds the epoch column to a table of version 0.3. */
     public void prepare() throws SQLException {
         Table table = database.describe(TABLE);
         if (table == null) {
@@ -66,14 +67,14 @@ public final class Positions {
             Table table = database.describe(TABLE);
             if (table == null || table.column("epoch") == null) {
                 throw e;
-            } // another task was quicker
+            } // otherwise another task made the change first
         }
     }
 
     /**
-     * Takes partitions for this task, and waits for what an earlier one is still committing.
+     * Claims partitions for this task, waiting for any commit of an earlier task to finish.
      *
-     * @return the next offset of every partition of which this connector has written anything
+     * @return the next offset of every partition from which this connector has written records
      */
     public Map<SinkPartition, Long> take(Collection<SinkPartition> partitions) throws SQLException {
         known.clear();

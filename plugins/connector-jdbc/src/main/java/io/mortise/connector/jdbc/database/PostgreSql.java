@@ -28,11 +28,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** PostgreSQL 12 and later, and databases that speak as it does. */
+/** The dialect for PostgreSQL 12 and later, and for compatible databases. */
 final class PostgreSql extends Dialect {
     private static final long MAX_RESULT_BYTES = 2_000_000_000;
 
-    /** Domains are described by the type below them; they check values themselves. */
+    /**
+     * Lists a table's columns. A domain is reported as its base type; the server checks its
+     * constraints.
+     */
     private static final String COLUMNS =
             """
             SELECT a.attname, b.typname, b.typcategory, format_type(b.oid, m.modifier), m.modifier,
@@ -48,7 +51,7 @@ final class PostgreSql extends Dialect {
             ORDER BY a.attnum\
             """;
 
-    /** Only those that an upsert can name. */
+    /** Lists the unique indexes that an upsert can use as its conflict target. */
     private static final String UNIQUE =
             """
             SELECT array(SELECT a.attname::text FROM pg_attribute a WHERE a.attrelid = i.indrelid AND a.attnum = ANY(i.indkey[0:i.indnkeyatts - 1])
@@ -73,27 +76,27 @@ final class PostgreSql extends Dialect {
                     + " ('pg_catalog'::regnamespace, 'information_schema'::regnamespace) AND"
                     + " relname <> 'mortise_offsets' ORDER BY relname";
 
-    /** Beyond the classes of connection, victims, resources, intervention and system errors. */
+    /** Retriable SQLSTATEs outside the classes 08, 40, 53, 57 and 58, which are always retried. */
     private static final Set<String> RETRIABLE =
             Set.of(
                     "25006", // read-only: a standby before it is promoted
-                    "25P03", // idle for too long
-                    "25P04", // transaction for too long
-                    "42703", // no such column any more
-                    "42804", // of another type now
-                    "42P01", // no such table any more
-                    "26000", // a pooler has another session behind the connection
+                    "25P03", // idle-in-transaction timeout
+                    "25P04", // transaction timeout
+                    "42703", // column no longer exists
+                    "42804", // column type has changed
+                    "42P01", // table no longer exists
+                    "26000", // a connection pooler switched the server session
                     "55006", // object in use
                     "55P03", // lock not available
                     "72000"); // snapshot too old
 
-    /** Unless the database or the user has one. */
+    /** Sets a lock timeout unless one is configured for the database or user. */
     private static final String LOCK_TIMEOUT =
             "SELECT set_config('lock_timeout', '"
                     + LOCK_SECONDS
                     + "s', false) WHERE current_setting('lock_timeout') = '0'";
 
-    private static final int HEADER = 4; // of PostgreSQL's type modifiers
+    private static final int HEADER = 4; // added to PostgreSQL's type modifiers
     private static final int MICROSECONDS = 6;
     private static final int MAX_PRECISION = 1_000;
 
@@ -102,7 +105,10 @@ final class PostgreSql extends Dialect {
         return DriverKind.POSTGRESQL;
     }
 
-    /** Rows are put together by the connector; done again by the driver, it breaks upserts. */
+    /**
+     * Removes reWriteBatchedInserts. The connector builds multi-row inserts itself, and a second
+     * rewrite by the driver breaks upserts.
+     */
     @Override
     String url(String given) {
         return given.replaceAll("(?<=[?&])reWriteBatchedInserts=[^&]*&?", "")
@@ -223,7 +229,7 @@ final class PostgreSql extends Dialect {
         };
     }
 
-    /** Also into columns that are GENERATED ALWAYS AS IDENTITY. */
+    /** Allows explicit values in columns that are GENERATED ALWAYS AS IDENTITY. */
     @Override
     String overriding() {
         return " OVERRIDING SYSTEM VALUE";
@@ -253,7 +259,7 @@ final class PostgreSql extends Dialect {
         return true;
     }
 
-    /** What has no type of its own in Java goes as text whose type the server finds out. */
+    /** Binds values without a matching Java type as text, and lets the server infer the type. */
     @Override
     public void bind(PreparedStatement statement, int place, Column column, @Nullable Object value)
             throws SQLException {
@@ -267,7 +273,7 @@ final class PostgreSql extends Dialect {
         }
     }
 
-    /** The type is the same for NULL: another one would have the statement prepared anew. */
+    /** Binds NULL with the same type as other values, so the statement is not prepared again. */
     private static void set(
             PreparedStatement statement, int place, @Nullable Object value, int type)
             throws SQLException {
@@ -287,14 +293,14 @@ final class PostgreSql extends Dialect {
                 || String.valueOf(failure.getMessage()).contains("cached plan must not change");
     }
 
-    /** Data exceptions, violated constraints, and what triggers raise. */
+    /** Returns true for data exceptions, constraint violations and errors raised by triggers. */
     @Override
     public boolean rowAtFault(SQLException failure) {
         String state = failure.getSQLState();
         return state != null
                 && (state.startsWith("22")
                         || state.startsWith("23")
-                        || state.equals("21000") // keys that differ are equal to the database
+                        || state.equals("21000") // two keys are equal in the database
                         || state.equals("54000") // too long for an index
                         || state.equals("P0001"));
     }
@@ -306,7 +312,7 @@ final class PostgreSql extends Dialect {
         }
     }
 
-    /** A message of the protocol has 1 GB at most. */
+    /** A message of PostgreSQL's protocol is limited to 1 GB. */
     @Override
     public long longestStatement(Connection connection) {
         return 1_000_000_000;

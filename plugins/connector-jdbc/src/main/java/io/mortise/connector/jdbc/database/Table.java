@@ -18,13 +18,15 @@ public final class Table {
     private final boolean deferred;
     private final Map<String, Integer> places = new HashMap<>();
 
-    /** By names in lower case; -1 where several differ in nothing else. */
+    /** Column indexes by lower-case name; -1 if several columns differ only in case. */
     private final Map<String, Integer> folded = new HashMap<>();
 
     /**
-     * @param name as it was asked for, with its schema if there was one
-     * @param uniqueKeys columns of each unique index, the primary key's first
-     * @param deferred whether it has constraints that may be checked as late as at the commit
+     * Creates a table definition.
+     *
+     * @param name the name that was looked up, including its schema if it had one
+     * @param uniqueKeys the columns of each unique index, with the primary key first
+     * @param deferred whether the table has constraints that can be deferred until commit
      */
     public Table(
             String name, List<Column> columns, List<List<String>> uniqueKeys, boolean deferred) {
@@ -42,37 +44,39 @@ public final class Table {
         return name;
     }
 
-    /** In the table's order. */
+    /** Returns the columns in table order. */
     public List<Column> columns() {
         return columns;
     }
 
-    /** Whether it has constraints that may be checked as late as at the commit. */
+    /** Returns true if the table has constraints that can be deferred until commit. */
     public boolean deferred() {
         return deferred;
     }
 
     /**
-     * Where in {@link #columns} the column of that name is; -1: nowhere. Upper and lower case are
-     * the same if that leaves one column only: databases change the case of names.
+     * Returns the index of a column in {@link #columns}, or -1 if there is none. Without an exact
+     * match, case is ignored if that is unambiguous, because databases change the case of names.
      */
     public int place(String column) {
         Integer place = places.get(column);
         return place != null ? place : folded.getOrDefault(column.toLowerCase(Locale.ROOT), -1);
     }
 
-    /** The column of that name, or null. */
+    /** Returns the column with the given name, or null if there is none. */
     public @Nullable Column column(String column) {
         int place = place(column);
         return place < 0 ? null : columns.get(place);
     }
 
-    /** Whether a unique index has these columns and no other. */
+    /** Returns true if a unique index consists of exactly these columns. */
     public boolean isUnique(List<String> names) {
         return uniqueKeys.stream().anyMatch(key -> Set.copyOf(key).equals(Set.copyOf(names)));
     }
 
-    /** Columns of the primary key, or of another unique index; empty if there is none. */
+    /**
+     * Returns the columns of the primary key or else another unique index; empty if there is none.
+     */
     public List<String> key() {
         return uniqueKeys.isEmpty() ? List.of() : uniqueKeys.getFirst();
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** What databases have in common, and where they differ. */
+/** Database connections, table definitions, stored sink positions and SQL dialects. */
 @NullMarked
 package io.mortise.connector.jdbc.database;
 

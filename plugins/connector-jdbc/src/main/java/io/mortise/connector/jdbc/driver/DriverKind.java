@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc.driver;
 
-/** The drivers that the connector knows. */
+/** The supported JDBC drivers. */
 public enum DriverKind {
     POSTGRESQL("PostgreSQL", "org.postgresql.Driver", "org.postgresql:postgresql"),
     MYSQL("MySQL", "com.mysql.cj.jdbc.Driver", "com.mysql:mysql-connector-j"),
@@ -18,7 +18,7 @@ public enum DriverKind {
         this.coordinates = coordinates;
     }
 
-    /** The database's name, for people. */
+    /** Returns the display name of the database product. */
     public String database() {
         return database;
     }
@@ -27,7 +27,7 @@ public enum DriverKind {
         return className;
     }
 
-    /** Where Maven finds it, without a version. */
+    /** Returns the driver's Maven coordinates, without a version. */
     String coordinates() {
         return coordinates;
     }

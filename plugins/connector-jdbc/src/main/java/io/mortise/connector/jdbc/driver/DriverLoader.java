@@ -11,10 +11,10 @@ import java.net.URLClassLoader;
 import java.net.URLConnection;
 
 /**
- * Classes of drivers that users brought. They see the JDK and nothing of the broker's.
+ * Loads the driver jars that users install. Their classes can see the JDK but not the broker.
  *
- * <p>It defines {@link DriverRetirement} anew: {@link java.sql.DriverManager} lets a driver go only
- * for code of the driver's own loader.
+ * <p>This loader defines its own copy of {@link DriverRetirement}, because {@link
+ * java.sql.DriverManager} lets only code from a driver's own class loader deregister it.
  */
 final class DriverLoader extends URLClassLoader {
     private static final String RETIREMENT = DriverRetirement.class.getName();
@@ -23,7 +23,10 @@ final class DriverLoader extends URLClassLoader {
         super("mortise-jdbc-drivers", jars, ClassLoader.getPlatformClassLoader());
     }
 
-    /** Not from the JDK's cache of jars: the loader of the plugin's last version closes those. */
+    /**
+     * Bypasses the JDK's jar cache, because the loader of the previous plugin version closes cached
+     * jars.
+     */
     @Override
     public @Nullable InputStream getResourceAsStream(String name) {
         URL url = getResource(name);
@@ -57,7 +60,7 @@ final class DriverLoader extends URLClassLoader {
         }
     }
 
-    /** Ends what the drivers have begun, so that their classes can be collected. */
+    /** Deregisters the drivers and stops their threads, so that their classes can be unloaded. */
     void retire() throws IOException {
         try {
             ((Runnable) loadClass(RETIREMENT).getDeclaredConstructor().newInstance()).run();

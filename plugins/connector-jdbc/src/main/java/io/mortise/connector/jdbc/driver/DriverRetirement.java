@@ -6,7 +6,7 @@ import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 
-/** Deregisters the drivers of its own loader and ends the thread that MySQL's starts. */
+/** Deregisters the drivers of its own class loader and stops the MySQL driver's cleanup thread. */
 public final class DriverRetirement implements Runnable {
     private static final String MYSQL_THREAD = "com.mysql.cj.jdbc.AbandonedConnectionCleanupThread";
 
@@ -21,7 +21,7 @@ public final class DriverRetirement implements Runnable {
         try {
             Class.forName(MYSQL_THREAD, true, loader).getMethod("uncheckedShutdown").invoke(null);
         } catch (ClassNotFoundException none) {
-            return; // MariaDB's starts none
+            return; // only MySQL's driver starts a thread
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the thread of MySQL's driver does not end", e);
         }

@@ -21,10 +21,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * JDBC drivers for whoever wants to connect. PostgreSQL's is part of the plugin; those of MySQL and
- * MariaDB may not be shipped with it, and are looked for on the class path (of an application that
- * embeds the broker) and then among the jars of a folder. The jars' classes are loaded with the
- * first connection and go with the last: nothing of them stays when the plugin stops. Any thread.
+ * Provides JDBC drivers. PostgreSQL's driver is bundled with the plugin. The MySQL and MariaDB
+ * drivers may not be redistributed with it, and are looked up on the class path (of an application
+ * that embeds the broker) and then in the jars of a folder. Those jars are loaded with the first
+ * connection and released with the last, so none of their classes remain when the plugin stops.
+ * Thread-safe.
  */
 public final class Drivers {
     private static final Logger LOG = LoggerFactory.getLogger(Drivers.class);
@@ -34,7 +35,9 @@ public final class Drivers {
     private int leases;
 
     /**
-     * @param folder where users put jars; need not exist
+     * Creates a driver provider.
+     *
+     * @param folder the folder in which users put driver jars; need not exist
      */
     public Drivers(Path folder) {
         this.folder = folder;
@@ -42,8 +45,9 @@ public final class Drivers {
     }
 
     /**
-     * Has DriverManager look for drivers, which it does once, by whatever context loader there is
-     * then: by the plugin's it would load PostgreSQL's and keep the plugin's classes with it.
+     * Triggers DriverManager's one-time driver scan with the system class loader. With the plugin's
+     * loader as context loader, the scan would register PostgreSQL's driver and prevent the
+     * plugin's classes from being unloaded.
      */
     private static void findDriversOfApplication() {
         Thread thread = Thread.currentThread();
@@ -56,7 +60,7 @@ public final class Drivers {
         }
     }
 
-    /** A driver that can be used until this is closed. */
+    /** A driver that remains usable until the lease is closed. */
     public final class Lease implements AutoCloseable {
         private final Driver driver;
         private boolean ofFolder;
@@ -80,9 +84,9 @@ public final class Drivers {
     }
 
     /**
-     * The driver of a kind of database.
+     * Leases the driver for a database product.
      *
-     * @throws RefusedException there is none; says how to get it
+     * @throws RefusedException if the driver is missing; the message explains how to install it
      */
     public Lease lease(DriverKind kind) {
         try {

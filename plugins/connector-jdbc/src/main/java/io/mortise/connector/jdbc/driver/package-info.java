@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** JDBC drivers: the one that is shipped, and those that users bring as jars. */
+/** Loads and unloads JDBC drivers: the bundled one, and those that users install as jars. */
 @NullMarked
 package io.mortise.connector.jdbc.driver;
 

@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/** JSON arrays as PostgreSQL's arrays in text, and back (PostgreSQL's manual, 8.15). */
+/** Converts between JSON arrays and PostgreSQL's array literals (PostgreSQL manual, 8.15). */
 final class ArrayText {
     private static final Pattern NUMBERS =
             Pattern.compile("(smallint|integer|bigint|numeric|real|double precision).*");
@@ -54,12 +54,14 @@ final class ArrayText {
         }
     }
 
-    /** Writes an array that the server wrote; elements are numbers, flags or texts by its type. */
+    /**
+     * Writes an array literal as JSON, with numbers, booleans or strings as the column type says.
+     */
     static void write(JsonGenerator json, String text, Column column) throws IOException {
         boolean numbers = NUMBERS.matcher(column.type()).matches();
         boolean flags = column.type().startsWith("boolean");
         if (!text.startsWith("{") || column.type().equals("box[]")) {
-            json.writeString(text); // It has bounds of its own, or semicolons as separators.
+            json.writeString(text); // The array has explicit bounds or semicolon separators.
             return;
         }
         int at = 0;
@@ -88,7 +90,7 @@ final class ArrayText {
         }
     }
 
-    /** Reads up to the closing quote; answers what is behind it. */
+    /** Reads a quoted element and returns the index after its closing quote. */
     private static int quoted(String text, int from, StringBuilder element) {
         int at = from;
         while (text.charAt(at) != '"') {

@@ -16,11 +16,11 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 
-/** Where the database is. */
+/** The JDBC URL and credentials of a database. */
 public record ConnectionSettings(String url, String user, String password) {
     private static final String CONNECTION = "Connection";
 
-    /** Those that sinks and sources have in common. */
+    /** Returns the connection settings that sinks and sources share. */
     static List<Setting> documented() {
         return List.of(
                 Setting.text(
@@ -61,7 +61,7 @@ public record ConnectionSettings(String url, String user, String password) {
                 settings.text("connection.password"));
     }
 
-    /** Connects. */
+    /** Opens a connection to the database. */
     public Database open(Drivers drivers) throws SQLException {
         return Database.open(drivers, url, user, password);
     }
@@ -71,7 +71,7 @@ public record ConnectionSettings(String url, String user, String password) {
         drivers.lease(Objects.requireNonNull(Dialect.of(url)).driver()).close();
     }
 
-    /** Connects and disconnects. */
+    /** Tests the settings by opening and closing a connection. */
     public void test(Drivers drivers) throws RetriableException {
         try {
             open(drivers).close();
@@ -81,9 +81,10 @@ public record ConnectionSettings(String url, String user, String password) {
     }
 
     /**
-     * What it means that {@link #open} failed.
+     * Translates a failure of {@link #open}. Throws a {@code RefusedException} if it is not
+     * retriable.
      *
-     * @return to throw; does not return if nothing but the operator can help
+     * @return the exception to throw if a retry may succeed
      */
     public RetriableException refused(SQLException e) {
         Dialect dialect = Dialect.of(url);
@@ -91,14 +92,16 @@ public record ConnectionSettings(String url, String user, String password) {
             throw new IllegalStateException("connected to a URL of no known kind");
         }
         if (e.getClass().getSimpleName().equals("PacketTooBigException")) {
-            // MySQL's driver has taken the first bytes of something else for a length.
+            // MySQL's driver read the first bytes of another protocol as a packet length.
             return new RetriableException(
                     "cannot connect to " + this + ": the answer is not in MySQL's protocol", e);
         }
         return Database.translated(dialect, "cannot connect to " + this, e);
     }
 
-    /** Without secrets: a URL may carry ?password=... or //user:password@host. */
+    /**
+     * Returns the URL without secrets, as in {@code ?password=...} or {@code //user:password@host}.
+     */
     @Override
     public String toString() {
         return url.replaceAll("\\?.*", "?...").replaceAll("//[^/@]*@", "//...@");

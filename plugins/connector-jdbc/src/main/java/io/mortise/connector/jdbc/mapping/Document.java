@@ -33,8 +33,8 @@ import java.util.TreeMap;
 /**
  * A record whose value is a JSON object.
  *
- * @param value null for a tombstone
- * @param unchanged the fields that an update left as they were; {@code value} does not have them
+ * @param value the parsed value, or null for a tombstone
+ * @param unchanged the fields that an update did not change; they are absent from {@code value}
  */
 public record Document(
         SinkRecord record, @Nullable JsonNode value, FieldTypes types, List<String> unchanged) {
@@ -46,9 +46,9 @@ public record Document(
                     .build();
 
     /**
-     * Reads a record's value.
+     * Parses a record's value.
      *
-     * @throws RecordMappingException it is no JSON object
+     * @throws RecordMappingException if the value is not a JSON object
      */
     public static Document of(SinkRecord record, FieldTypes types) throws RecordMappingException {
         byte[] value = record.value();
@@ -108,10 +108,10 @@ public record Document(
     }
 
     /**
-     * The parts of the record's key: members of a JSON object, or the whole text if there is one
-     * column.
+     * Returns the record's key by column: the fields of a JSON object, or the whole key as text if
+     * there is only one key column.
      *
-     * @throws RecordMappingException the record has no such key
+     * @throws RecordMappingException if the key is missing or does not match the columns
      */
     Map<String, JsonNode> key(List<String> columns) throws RecordMappingException {
         Map<String, JsonNode> parts = new LinkedHashMap<>();
@@ -132,7 +132,7 @@ public record Document(
     }
 
     /**
-     * All that goes into columns: the key's parts, if it is the record's, and the value's members.
+     * Returns the fields to write: those of the key (in mode record_key) and those of the value.
      */
     public Map<String, JsonNode> members(SinkSettings settings) throws RecordMappingException {
         Map<String, JsonNode> members =

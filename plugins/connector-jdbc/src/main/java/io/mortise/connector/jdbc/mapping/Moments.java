@@ -27,7 +27,7 @@ import java.time.temporal.TemporalAccessor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Dates and times of ISO 8601 to what every database reads. */
+/** Converts ISO 8601 dates and times to a format that all supported databases accept. */
 final class Moments {
     private static final DateTimeFormatter READ =
             new DateTimeFormatterBuilder()
@@ -143,7 +143,7 @@ final class Moments {
         }
     }
 
-    /** Debezium writes days and times of day with a Z. */
+    /** Removes the Z that Debezium appends to dates and times of day. */
     static String withoutZone(String text) {
         return text.endsWith("Z") ? text.substring(0, text.length() - 1) : text;
     }

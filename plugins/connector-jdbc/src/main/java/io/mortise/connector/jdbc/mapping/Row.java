@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What one record becomes.
+ * The table row that a record is mapped to.
  *
- * @param shape which columns of which table; the same object for all rows of that shape
- * @param values of the shape's columns, in their order, ready for the database
- * @param key values of the key's columns; empty if there is none
+ * @param shape the table and columns; rows of the same shape share this object
+ * @param values the converted values, in the order of the shape's columns
+ * @param key the values of the key columns; empty if there is no key
  */
 public record Row(
         SinkRecord source, Shape shape, List<@Nullable Object> values, List<Object> key) {}

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Rows as JSON objects that a sink makes the same rows of. Not thread safe. */
+/** Encodes rows as JSON objects from which a sink can restore the same rows. Not thread-safe. */
 public final class RowJson {
     private static final JsonFactory JSON = new JsonFactory();
     private static final Pattern NUMBER =
@@ -40,7 +40,9 @@ public final class RowJson {
     private final List<Column> jsonNulls = new ArrayList<>();
 
     /**
-     * @param columns of the result, in its order
+     * Creates an encoder.
+     *
+     * @param columns the columns of the result set, in order
      */
     public RowJson(Dialect dialect, List<Column> columns) {
         this.dialect = dialect;
@@ -48,12 +50,12 @@ public final class RowJson {
         this.usualHeaders = List.of(types().toHeader());
     }
 
-    /** The row at which a result stands. */
+    /** Encodes the current row of a result set. */
     public byte[] row(ResultSet row) throws SQLException {
         return object(row, columns);
     }
 
-    /** The same with some of its columns. */
+    /** Encodes the given columns of the current row. */
     public byte[] object(ResultSet row, List<Column> some) throws SQLException {
         bytes.reset();
         jsonNulls.clear();
@@ -65,7 +67,7 @@ public final class RowJson {
             }
             json.writeEndObject();
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // into memory
+            throw new UncheckedIOException(e); // cannot happen: the output is in memory
         }
         return bytes.toByteArray();
     }
@@ -127,7 +129,7 @@ public final class RowJson {
         return new FieldTypes(types);
     }
 
-    /** With all its digits. NaN and the infinite ones are no numbers in JSON. */
+    /** Writes a number with all its digits. NaN and infinities are written as JSON strings. */
     static void number(JsonGenerator json, String text) throws IOException {
         if (text.equals("-0")) {
             json.writeNumber(-0.0); // JSON parsers read -0 as the integer 0.
@@ -138,7 +140,7 @@ public final class RowJson {
         }
     }
 
-    /** A value as a position keeps it. */
+    /** Returns a column's value as the text that is stored in a source position. */
     public @Nullable String text(ResultSet row, Column column) throws SQLException {
         return dialect.text(row, columns.indexOf(column) + 1, column);
     }

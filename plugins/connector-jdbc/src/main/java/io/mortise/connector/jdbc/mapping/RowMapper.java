@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Records with JSON objects as values to rows of one table. Pure. */
+/** Maps records whose values are JSON objects to rows of one table. Performs no I/O. */
 public final class RowMapper {
     private static final int MAX_SHAPES = 1_000;
 
@@ -36,7 +36,9 @@ public final class RowMapper {
     private final Map<BitSet, Shape> shapes = new HashMap<>();
 
     /**
-     * @throws RecordMappingException pk.fields names no column
+     * Creates a mapper for a table.
+     *
+     * @throws RecordMappingException if pk.fields names a column that the table does not have
      */
     public RowMapper(SinkSettings settings, Table table) throws RecordMappingException {
         this.settings = settings;
@@ -62,15 +64,16 @@ public final class RowMapper {
         return table;
     }
 
-    /** The primary key's columns by the table's own names. */
+    /** Returns the names of the key columns as the table spells them. */
     public List<String> keys() {
         return keys;
     }
 
     /**
-     * Maps one record.
+     * Maps one record to a row.
      *
-     * @throws RecordMappingException naming column and fault
+     * @throws RecordMappingException if the record is invalid; the message names the column and
+     *     cause
      */
     public Row map(Document document) throws RecordMappingException {
         SinkRecord record = document.record();
@@ -169,7 +172,7 @@ public final class RowMapper {
                                 + name
                                 + "' (unknown.fields is reject)");
             }
-        } else if (!given.get(place)) { // else the record's key says it
+        } else if (!given.get(place)) { // a value from the record's key takes precedence
             set(found, given, place, value, type);
         } else if (!keys.contains(table.columns().get(place).name())) {
             throw new RecordMappingException(
@@ -234,7 +237,7 @@ public final class RowMapper {
                 key);
     }
 
-    /** Equal if the rows' keys are. */
+    /** Returns the key values in a form that can be compared with {@code equals}. */
     private List<Object> key(@Nullable Object[] found) throws RecordMappingException {
         List<Object> key = new ArrayList<>(keys.size());
         for (String name : keys) {

@@ -8,11 +8,11 @@ import io.mortise.connector.jdbc.database.Table;
 import java.util.List;
 
 /**
- * What rows have in common that one statement can write.
+ * The table, columns and action shared by rows that one statement can write.
  *
- * @param columns that the rows have values for, in the table's order
- * @param keys names of the primary key's columns; empty: rows are inserted, and refused if they are
- *     there
+ * @param columns the columns for which the rows have values, in table order except as noted at
+ *     {@link Action}
+ * @param keys the names of the key columns; if empty, rows are inserted and duplicates are rejected
  * @param action what the statement does
  */
 public record Shape(Table table, List<Column> columns, List<String> keys, Action action) {

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A sink's settings, named as those of the JDBC sinks that people know from Kafka Connect.
+ * The settings of a sink, named as in the JDBC sinks for Kafka Connect.
  *
- * @param table where rows go; ${topic} stands for the topic
- * @param upsert a row whose key is there is updated
+ * @param table the pattern for table names, in which ${topic} stands for the topic
+ * @param upsert whether a row whose key already exists is updated
  * @param keyMode where the primary key comes from
- * @param keyColumns names of the primary key's columns
+ * @param keyColumns the names of the primary key columns
  * @param clearMissingFields whether a column that a record lacks becomes NULL
- * @param round what has more digits than its column is rounded, not refused
- * @param zone of columns that have none
+ * @param round whether a value with more digits than its column is rounded instead of rejected
+ * @param zone the time zone of columns that have none
  */
 public record SinkSettings(
         ConnectionSettings connection,
@@ -48,7 +48,7 @@ public record SinkSettings(
         RECORD_VALUE
     }
 
-    /** Every setting, as shown to users. */
+    /** Returns the definitions of all sink settings. */
     public static List<Setting> documented() {
         List<Setting> settings = new ArrayList<>(ConnectionSettings.documented());
         settings.addAll(
@@ -118,7 +118,7 @@ public record SinkSettings(
         return settings;
     }
 
-    /** What does not go together. */
+    /** Validates the settings and their combinations, and returns the errors. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(ConnectionSettings.faults(settings));
         int columns = settings.list("pk.fields").size();
@@ -159,7 +159,7 @@ public record SinkSettings(
                 ZoneId.of(settings.text("db.timezone")));
     }
 
-    /** The table for records of {@code topic}. */
+    /** Returns the name of the table for records of {@code topic}. */
     public String tableFor(String topic) {
         return table.replace("${topic}", topic)
                 .replace("${table}", topic.substring(topic.lastIndexOf('.') + 1));

@@ -13,16 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A source's settings, named as those of the JDBC source that people know from Kafka Connect.
+ * The settings of a source, named as in the JDBC source for Kafka Connect.
  *
- * @param byTime new rows have a later time in {@code timeColumn}
- * @param byNumber new rows have a greater number in {@code numberColumn}
- * @param numberColumn empty: the primary key, if it is one whole number
- * @param include tables to read; empty: all that there are but those of {@code exclude}
- * @param query read instead of tables; empty: none
- * @param topic of records; ${table} stands for the table
- * @param delayMillis how long a row waits for others that were begun before it
- * @param zone of a time column without one, or null for the zone of the server
+ * @param byTime whether new rows are detected by a later time in {@code timeColumn}
+ * @param byNumber whether new rows are detected by a greater number in {@code numberColumn}
+ * @param numberColumn the incrementing column; if empty, the primary key if it is a single integer
+ * @param include the tables to read; if empty, all tables except those in {@code exclude}
+ * @param query the query to read instead of tables; empty if there is none
+ * @param topic the pattern for topic names, in which ${table} stands for the table
+ * @param delayMillis how long a new row is held back so that earlier transactions can commit
+ * @param zone the time zone of a time column without one, or null for the server's zone
  */
 public record SourceSettings(
         ConnectionSettings connection,
@@ -54,7 +54,7 @@ public record SourceSettings(
         exclude = List.copyOf(exclude);
     }
 
-    /** Every setting, as shown to users. */
+    /** Returns the definitions of all source settings. */
     public static List<Setting> documented() {
         List<Setting> settings = new ArrayList<>(ConnectionSettings.documented());
         settings.addAll(
@@ -116,7 +116,7 @@ public record SourceSettings(
 
     private static final String QUERY = "query";
 
-    /** What does not go together. */
+    /** Validates the settings and their combinations, and returns the errors. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(ConnectionSettings.faults(settings));
         if (settings.has(ZONE)) {
@@ -173,7 +173,7 @@ public record SourceSettings(
                 settings.has(ZONE) ? ZoneId.of(settings.text(ZONE)) : null);
     }
 
-    /** Whether everything is read each time. */
+    /** Returns true if each poll cycle reads all rows. */
     public boolean bulk() {
         return !byTime && !byNumber;
     }

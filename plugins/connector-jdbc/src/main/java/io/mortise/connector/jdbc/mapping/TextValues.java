@@ -34,7 +34,7 @@ final class TextValues {
 
     private TextValues() {}
 
-    /** Returns the text as the column takes it. */
+    /** Validates a text for the column, and returns it in the form to send to the database. */
     static String checked(Column column, String text, boolean round) throws RecordMappingException {
         String type = column.type();
         if (!column.labels().isEmpty()) {

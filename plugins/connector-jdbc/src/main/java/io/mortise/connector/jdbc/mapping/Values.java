@@ -19,11 +19,14 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * JSON values to what a column takes, refusing what would be cut or bent: a Boolean, Long, Double,
- * byte[], or a text that the database reads.
+ * Converts JSON values for a column, and rejects those that the database would truncate or alter.
+ * The result is a Boolean, Long, Double, byte[], or a text that the database parses.
  */
 final class Values {
-    /** Of a decimal without limit: PostgreSQL takes no more before the point, nor behind it. */
+    /**
+     * PostgreSQL's maximum digits before the decimal point in an unconstrained numeric. {@link
+     * #LONGEST_FRACTION} is the maximum after it.
+     */
     private static final int LONGEST_WHOLE = 131_072;
 
     private static final int LONGEST_FRACTION = 16_383;
@@ -33,8 +36,10 @@ final class Values {
     private final Moments moments;
 
     /**
-     * @param round what has more digits than the column is rounded
-     * @param zone of columns that have none
+     * Creates a converter.
+     *
+     * @param round whether a value with more digits than its column is rounded instead of rejected
+     * @param zone the time zone of columns that have none
      */
     Values(boolean round, ZoneId zone) {
         this.round = round;
@@ -111,7 +116,7 @@ final class Values {
 
     private String json(Column column, JsonNode value, FieldType.@Nullable Kind declared)
             throws RecordMappingException {
-        // MariaDB's JSON columns are text columns to change capture.
+        // Change data capture reports MariaDB's JSON columns as text columns.
         boolean mayBeEncoded =
                 value.isTextual()
                         && (declared == FieldType.Kind.JSON_TEXT
@@ -245,7 +250,10 @@ final class Values {
         return kept.signum() == 0 ? "0" : kept.toPlainString();
     }
 
-    /** What floating point has, PostgreSQL's numeric has it, and JSON has not. */
+    /**
+     * Returns true for NaN and the infinities as text. Floating point and PostgreSQL's numeric have
+     * these values, but JSON numbers do not.
+     */
     private static boolean isNoNumber(JsonNode value) {
         return value.isTextual()
                 && List.of("NaN", "Infinity", "-Infinity").contains(value.textValue());
@@ -360,7 +368,7 @@ final class Values {
         return bytes;
     }
 
-    /** What helps where digits are lost. */
+    /** Returns the advice that ends a message about lost digits. */
     static String remedy() {
         return "; round.values=true rounds it";
     }

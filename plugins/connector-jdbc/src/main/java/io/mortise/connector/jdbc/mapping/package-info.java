@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Records to rows: pure. */
+/** Connector settings, and the mapping between records and rows. */
 @NullMarked
 package io.mortise.connector.jdbc.mapping;
 

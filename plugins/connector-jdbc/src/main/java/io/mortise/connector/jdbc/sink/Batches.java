@@ -31,9 +31,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Turns records into transactions: all rows at once first, and if the database refuses one of them,
- * by halves until it is found. A table is changed between two transactions, for databases commit
- * what is open when they do that.
+ * Writes records in transactions. All rows are first written at once; if the database rejects one,
+ * the batch is bisected to find it. Tables are altered only between transactions, because a schema
+ * change commits the open transaction.
  */
 final class Batches {
     private static final Logger LOG = LoggerFactory.getLogger(Batches.class);
@@ -84,24 +84,29 @@ final class Batches {
                 && one.topic().equals(other.topic());
     }
 
-    /** One transaction. */
+    /** The records that are written in one transaction. */
     private final class Batch {
         private final Set<String> renewed;
         private final List<SinkRecord> taken = new ArrayList<>();
         private final List<Row> rows = new ArrayList<>();
         private final List<RejectedRecord> rejected = new ArrayList<>();
 
-        /** The first that is not tolerated; nothing behind it is written. */
+        /** The first rejected record if errors are not tolerated. No later record is written. */
         private @Nullable RejectedRecord stopped;
 
         /**
-         * @param renewed topics whose table was looked at again for these records
+         * Creates an empty batch.
+         *
+         * @param renewed the topics whose table definition was already reloaded for these records
          */
         Batch(Set<String> renewed) {
             this.renewed = renewed;
         }
 
-        /** Maps records up to one that needs a table to be changed; answers where that is. */
+        /**
+         * Maps records until one requires a schema change, and returns the index of the first
+         * unmapped record.
+         */
         int map(List<SinkRecord> records, int from) throws SQLException {
             for (int i = from; i < records.size() && stopped == null; i++) {
                 SinkRecord record = records.get(i);
@@ -134,7 +139,7 @@ final class Batches {
             try {
                 return mapper.map(document);
             } catch (RecordMappingException e) {
-                if (renewed.add(topic) && tables.renew(topic)) { // mended since
+                if (renewed.add(topic) && tables.renew(topic)) { // the table has been altered
                     return row(document);
                 }
                 throw e;
@@ -171,9 +176,9 @@ final class Batches {
         }
 
         /**
-         * Writes rows, and finds those that the database refuses.
+         * Writes rows, bisecting them to find those that the database rejects.
          *
-         * @return false if one was refused that is not tolerated: nothing behind it is written
+         * @return false if a row was rejected and errors are not tolerated; no later row is written
          */
         private boolean divide(List<Row> some) throws SQLException {
             Savepoint start = connection.setSavepoint();

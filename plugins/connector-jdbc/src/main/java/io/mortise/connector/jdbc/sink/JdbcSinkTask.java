@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes batches of records, each in one transaction with the offsets after it: a record is in the
- * table exactly once whatever dies in between.
+ * Writes each batch of records in one transaction with its next offsets, so that a record is
+ * written exactly once even if the broker or the database crashes.
  */
 public final class JdbcSinkTask implements SinkTask {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcSinkTask.class);
@@ -41,7 +41,7 @@ public final class JdbcSinkTask implements SinkTask {
         this.settings = SinkSettings.of(context.settings());
     }
 
-    /** What there is while it is connected. */
+    /** The state of the task while it is connected. */
     private record Open(Database database, Positions positions, Batches batches) {}
 
     @Override
@@ -53,7 +53,7 @@ public final class JdbcSinkTask implements SinkTask {
             positions.prepare();
             Map<SinkPartition, Long> next = positions.take(partitions);
             var tables = new Tables(database, settings);
-            if (!context.transformed()) { // else only the records tell their tables
+            if (!context.transformed()) { // transforms may route records to other tables
                 for (SinkPartition partition : partitions) {
                     tables.open(partition.topic());
                 }
@@ -134,7 +134,7 @@ public final class JdbcSinkTask implements SinkTask {
         }
     }
 
-    /** What is not committed is undone with it. */
+    /** Closes the connection, which rolls back any open transaction. */
     private void close(Database database) {
         try {
             database.close();

@@ -16,9 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Writes rows in the open transaction, in their order, with as few statements as the database
- * likes: a statement has 1, 2, 4 ... {@link #MAX_ROWS} rows, so that few of them need to be
- * prepared.
+ * Writes rows in order in the open transaction, using multi-row statements. The number of rows in a
+ * statement is a power of two up to {@link #MAX_ROWS}, so few statements need to be prepared.
  */
 final class RowWriter {
     private static final int MAX_ROWS = 128;
@@ -28,7 +27,7 @@ final class RowWriter {
 
     private static final int MAX_SHAPES = 1_000;
 
-    /** Of the records in one statement; it may be longer than they are. */
+    /** The maximum total size of the record values in one statement. The SQL may be longer. */
     private static final long MAX_BYTES = 1 << 20;
 
     /** The SQLSTATE of a fault in one row. */
@@ -38,7 +37,7 @@ final class RowWriter {
     private final Dialect dialect;
     private final long mostBytes;
 
-    /** Statements by the binary logarithm of their number of rows. */
+    /** The SQL for each shape, indexed by the base-2 logarithm of the number of rows. */
     private final IdentityHashMap<Shape, String[]> statements = new IdentityHashMap<>();
 
     RowWriter(Database database, long longestStatement) {
@@ -130,7 +129,7 @@ final class RowWriter {
         return bytes;
     }
 
-    /** Sends rows by statements that have {@code count} of them each. */
+    /** Sends rows in statements of {@code count} rows each. */
     private void send(Shape shape, int count, List<Row> rows) throws SQLException {
         try (PreparedStatement statement =
                 database.connection().prepareStatement(sql(shape, count))) {

@@ -30,9 +30,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes tables and columns for members that have none, if the settings ask for it. Nothing is
- * dropped, and the only type that is ever changed is a whole number's that gets a fraction, where
- * every value that is there can stay as it is.
+ * Creates tables and adds columns for new fields, if the settings allow it. Nothing is dropped. The
+ * only type change widens an integer column when a fraction arrives, provided that all stored
+ * values remain exact.
  */
 final class TableChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TableChanges.class);
@@ -41,10 +41,10 @@ final class TableChanges {
     /** PostgreSQL cuts longer names silently. */
     private static final int LONGEST_NAME_BYTES = 63;
 
-    /** SQLSTATEs of a column that is there twice or reserved, and of too many columns. */
+    /** The SQLSTATEs for a duplicate or reserved column name, and for too many columns. */
     private static final Set<String> REFUSED_COLUMNS = Set.of("42701", "42S21", "54011");
 
-    /** Beyond it, not every whole number is a double. */
+    /** 2^53, above which a double cannot represent every integer. */
     private static final String MAX_EXACT = "9007199254740992";
 
     private final Database database;
@@ -58,13 +58,13 @@ final class TableChanges {
     }
 
     /**
-     * What a record needs before it fits.
+     * A schema change that is required before a record can be written.
      *
-     * @param widened columns of whole numbers that become doubles
+     * @param widened the integer columns that become doubles
      */
     record Change(String sql, List<String> widened) {}
 
-    /** The change that a record needs before it fits; null: none. */
+    /** Returns the schema change that a record requires, or null if none is needed or allowed. */
     @Nullable Change needed(Document document, String name, @Nullable Table table)
             throws RecordMappingException {
         boolean allowed = table == null ? settings.createTables() : settings.evolveTables();
@@ -78,7 +78,7 @@ final class TableChanges {
             JsonNode value = member.getValue();
             FieldType declared = document.type(member.getKey());
             if (value.isNull() && declared == null) {
-                continue; // of no type yet
+                continue; // no column type can be inferred from null
             }
             boolean key = settings.keyColumns().contains(member.getKey());
             Column column = table == null ? null : table.column(member.getKey());
@@ -166,7 +166,7 @@ final class TableChanges {
         return FieldType.of(value.isContainerNode() ? FieldType.Kind.JSON : FieldType.Kind.STRING);
     }
 
-    /** Whether a fraction has come for a column that was made of a whole number. */
+    /** Returns true if the value has a fraction and the column is a bigint that may be widened. */
     private boolean widens(Column column, JsonNode value) {
         return column.kind() == Kind.INTEGER
                 && column.size() == LONG_BITS
@@ -179,9 +179,10 @@ final class TableChanges {
     }
 
     /**
-     * Changes the table and looks at it anew; the transaction must be empty.
+     * Applies a schema change and returns the new definition. The transaction must be empty.
      *
-     * @throws RecordMappingException the table has values that would not stay as they are
+     * @throws RecordMappingException if the change would alter stored values, or the database
+     *     rejects the new columns
      */
     Table make(Change change, String name, @Nullable Table before)
             throws SQLException, RecordMappingException {
@@ -196,7 +197,7 @@ final class TableChanges {
             database.connection().rollback();
             Table after = database.describe(name);
             if (after != null && (before == null || !before.columns().equals(after.columns()))) {
-                return after; // another task was quicker
+                return after; // another task changed the table first
             }
             if (REFUSED_COLUMNS.contains(String.valueOf(e.getSQLState()))) {
                 throw new RecordMappingException(

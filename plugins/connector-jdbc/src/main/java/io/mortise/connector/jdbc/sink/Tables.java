@@ -17,13 +17,13 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The tables of a sink's topics, as they were when they were looked at last. */
+/** Caches the definition and row mapper of the table for each topic of a sink. */
 final class Tables {
     private final Database database;
     private final SinkSettings settings;
     private final TableChanges changes;
 
-    /** By topic. */
+    /** The row mappers by topic. */
     private final Map<String, RowMapper> mappers = new HashMap<>();
 
     Tables(Database database, SinkSettings settings) {
@@ -32,7 +32,9 @@ final class Tables {
         this.changes = new TableChanges(database, settings);
     }
 
-    /** Looks at the table of a topic, unless it is known; the transaction must be empty. */
+    /**
+     * Loads the definition of a topic's table unless it is cached. The transaction must be empty.
+     */
     void open(String topic) throws SQLException {
         if (mappers.containsKey(topic)) {
             return;
@@ -72,12 +74,12 @@ final class Tables {
         return mapper;
     }
 
-    /** How records of a topic become rows; null: its table is yet to be made. */
+    /** Returns the row mapper for a topic, or null if its table has not been created yet. */
     @Nullable RowMapper mapper(String topic) {
         return mappers.get(topic);
     }
 
-    /** The change that a record needs before it fits; null: none. */
+    /** Returns the schema change that a record requires, or null if none is needed or allowed. */
     TableChanges.@Nullable Change needed(Document document) throws RecordMappingException {
         String topic = document.record().origin();
         RowMapper mapper = mappers.get(topic);
@@ -94,9 +96,9 @@ final class Tables {
     }
 
     /**
-     * Looks at a table again; the transaction must be empty.
+     * Reloads the definition of a topic's table. The transaction must be empty.
      *
-     * @return whether it has changed
+     * @return true if the table's columns have changed
      */
     boolean renew(String topic) throws SQLException {
         RowMapper mapper = mappers.get(topic);

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The running task: batches of records to transactions. */
+/** The sink task, which writes batches of records in database transactions. */
 @NullMarked
 package io.mortise.connector.jdbc.sink;
 

@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Brings the rows of its share of the tables, one table after the other. A table is always the same
- * task's, whatever tables come and go.
+ * Reads this task's share of the tables in turn. Tables are assigned by the hash of their name, so
+ * adding or dropping a table does not move others between tasks.
  */
 public final class JdbcSourceTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcSourceTask.class);
@@ -37,7 +37,7 @@ public final class JdbcSourceTask implements SourceTask {
     private Map<String, String> positions = Map.of();
     private @Nullable Open open;
 
-    /** Those that may have rows; a table without goes to {@link #idle}. */
+    /** The readers that may have rows. A reader that finds none moves to {@link #idle}. */
     private final Queue<TableReader> ready = new ArrayDeque<>();
 
     private final Queue<TableReader> idle = new ArrayDeque<>();
@@ -51,7 +51,7 @@ public final class JdbcSourceTask implements SourceTask {
         this.settings = SourceSettings.of(context.settings());
     }
 
-    /** What there is while it is connected. */
+    /** The state of the task while it is connected. */
     private record Open(Database database, TableSearch search) {}
 
     private long now() {
@@ -103,7 +103,7 @@ public final class JdbcSourceTask implements SourceTask {
             if (ready.isEmpty()) {
                 awaitRows();
             }
-            if (now() - lookAgainNanos >= 0) { // also while another table never runs dry
+            if (now() - lookAgainNanos >= 0) { // even if another table always has rows
                 ready.addAll(idle);
                 idle.clear();
             }
@@ -111,7 +111,7 @@ public final class JdbcSourceTask implements SourceTask {
                 TableReader reader = ready.remove();
                 List<SourceRecord> records = reader.read(now());
                 if (!records.isEmpty()) {
-                    ready.add(reader); // behind the others
+                    ready.add(reader); // the other tables are read first
                     return records;
                 }
                 idle.add(reader);

@@ -30,12 +30,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Reads a table, or a query, in the order of some columns: the time of the last change, a number
- * that grows, or the primary key, which settles the order of rows of the same time. Its position is
- * the values of these columns in the last row.
+ * Reads a table or query ordered by a modification time, an incrementing number or the primary key,
+ * which also breaks ties between equal times. The position consists of the values of the ordering
+ * columns in the last row read.
  *
- * <p>Transactions may end in another order than they began. So rows are read only up to a {@link
- * ReadLimit}.
+ * <p>Transactions may commit in a different order than they began, so rows are read only up to a
+ * {@link ReadLimit}.
  */
 final class TableReader {
     private static final JsonMapper JSON = new JsonMapper();
@@ -52,13 +52,17 @@ final class TableReader {
     private final RowJson json;
     private final ReadLimit limit;
 
-    /** Texts of the columns of {@link #order} in the last row; empty: from the start. */
+    /**
+     * The values of the {@link #order} columns in the last row read; empty before the first row.
+     */
     private List<String> position = List.of();
 
     /**
-     * @param from what stands behind FROM
-     * @param order columns by which rows are read; no two rows are the same in all of them
-     * @param key columns that records have as their key
+     * Creates a reader.
+     *
+     * @param from the table or subquery for the FROM clause
+     * @param order the ordering columns, which together must be unique
+     * @param key the columns that form the record key
      */
     TableReader(
             Database database,
@@ -84,7 +88,7 @@ final class TableReader {
         return name;
     }
 
-    /** Goes on behind a position of an earlier task. */
+    /** Resumes after the position that an earlier task committed. */
     void moveTo(String text) {
         Map<String, String> stored;
         try {
@@ -119,9 +123,9 @@ final class TableReader {
     }
 
     /**
-     * Reads the next rows; empty: there are none now.
+     * Reads the next rows, or returns an empty list if none are available.
      *
-     * @param now monotone time
+     * @param now the monotonic time in nanoseconds
      */
     List<SourceRecord> read(long now) throws SQLException {
         boolean waits = settings.byTime() || (settings.delayMillis() > 0 && !settings.bulk());
@@ -148,7 +152,7 @@ final class TableReader {
         }
         database.connection().commit();
         if (settings.bulk() && records.isEmpty()) {
-            position = List.of(); // all has been read; the next time it begins anew
+            position = List.of(); // all rows were read; the next poll starts from the beginning
         }
         return records;
     }
@@ -179,7 +183,10 @@ final class TableReader {
                 + settings.batchRows();
     }
 
-    /** (a > ? OR a = ? AND b > ?): databases use an index for it, unlike for (a, b) > (?, ?). */
+    /**
+     * Returns the condition for rows after the position, as {@code (a > ? OR a = ? AND b > ?)}.
+     * Databases use an index for this form, unlike for {@code (a, b) > (?, ?)}.
+     */
     private String behind() {
         List<String> parts = new ArrayList<>();
         StringBuilder equal = new StringBuilder();
@@ -227,11 +234,11 @@ final class TableReader {
                     json.headers(),
                     new SourcePosition(name, JSON.writeValueAsString(at)));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e); // texts
+            throw new IllegalStateException(e); // a map of strings is always serializable
         }
     }
 
-    /** The text of the one column, or an object of several. */
+    /** Returns the record key: the text of a single key column, or else a JSON object. */
     private byte @Nullable [] key(ResultSet row) throws SQLException {
         if (key.isEmpty()) {
             return null;

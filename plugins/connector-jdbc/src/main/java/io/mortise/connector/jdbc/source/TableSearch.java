@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds what a source reads, and by which columns. */
+/** Finds the tables or query that a source reads, and chooses their ordering columns. */
 final class TableSearch {
     private static final Logger LOG = LoggerFactory.getLogger(TableSearch.class);
     private static final String QUERY = "query";
@@ -29,7 +29,7 @@ final class TableSearch {
     private final Database database;
     private final SourceSettings settings;
 
-    /** Tables of which was said that they are not read. */
+    /** The skipped tables for which a warning has already been logged. */
     private final Set<String> leftOut = new HashSet<>();
 
     TableSearch(Database database, SourceSettings settings) {
@@ -38,10 +38,10 @@ final class TableSearch {
     }
 
     /**
-     * Readers of the tables that somebody wants, or of the query.
+     * Returns readers for the tables, or the query, that the predicate accepts.
      *
-     * @throws RefusedException a table that the settings name cannot be read as they say; others
-     *     are left out
+     * @throws RefusedException if a table that the settings name cannot be read in the configured
+     *     mode; other such tables are skipped
      */
     List<TableReader> readers(Predicate<String> wanted) throws SQLException {
         if (!settings.query().isEmpty()) {

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Rows of tables to records, by asking for new ones again and again. */
+/** The source task, which polls tables for new rows and converts them to records. */
 @NullMarked
 package io.mortise.connector.jdbc.source;
 

@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Opens the driver. */
+/** Creates MongoDB clients from connector settings. */
 public final class Clients {
     public static final String GROUP = "Connection";
 
-    /** Secret as a whole, because a password may be in it. */
+    /** The connection URI. The whole value is secret because it may contain a password. */
     public static final Setting URI =
             Setting.text(
                             "connection.uri",
@@ -52,7 +52,7 @@ public final class Clients {
 
     private Clients() {}
 
-    /** Looks at the URI without asking anybody for the hosts that it stands for. */
+    /** Validates the URI and TLS settings without DNS lookups. */
     public static List<SettingFault> faults(Settings settings) {
         String uri = settings.text(URI.name());
         if (uri.startsWith(SRV)) {
@@ -65,7 +65,7 @@ public final class Clients {
                     ? List.of(fault())
                     : TrustedCertificates.faults(
                             settings, Objects.equals(parsed.getSslEnabled(), true));
-        } catch (IllegalArgumentException e) { // which may show the password
+        } catch (IllegalArgumentException e) { // its message may contain the password
             return List.of(fault());
         }
     }
@@ -74,12 +74,14 @@ public final class Clients {
         return new SettingFault(URI.name(), FORM);
     }
 
-    /** Opens it; connects later. What the URI says goes before what is set here. */
+    /**
+     * Creates a client, which connects later. Options in the URI override the defaults set here.
+     */
     public static MongoClient open(TaskContext context) {
         ConnectionString uri;
         try {
             uri = new ConnectionString(context.settings().text(URI.name()));
-        } catch (IllegalArgumentException e) { // which may show the password
+        } catch (IllegalArgumentException e) { // its message may contain the password
             throw new RefusedException(Reason.INVALID_CONFIG, URI.name() + " " + FORM);
         }
         var builder =
@@ -103,13 +105,16 @@ public final class Clients {
         return MongoClients.create(builder.applyConnectionString(uri).build());
     }
 
-    /** The driver takes 128 bytes. */
+    /** Returns an application name within the driver's limit of 128 bytes. */
     private static String applicationName(String connector) {
         String name = "mortise " + connector;
         return name.substring(0, Math.min(name.length(), 100));
     }
 
-    /** Whether it has an oplog: then it knows transactions and change streams. */
+    /**
+     * Returns true for a replica set or sharded cluster, which support transactions and change
+     * streams.
+     */
     public static boolean replicated(MongoClient client) throws MongoException {
         BsonDocument hello =
                 client.getDatabase("admin")

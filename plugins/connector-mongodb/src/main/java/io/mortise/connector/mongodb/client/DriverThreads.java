@@ -9,17 +9,17 @@ import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.Method;
 
-/** What the driver keeps running though all its clients are closed. */
+/** Stops the driver's background thread, which keeps running after all clients are closed. */
 public final class DriverThreads {
     private static final Logger LOG = LoggerFactory.getLogger(DriverThreads.class);
 
     private DriverThreads() {}
 
-    /** Ends the thread that prunes the buffers of all clients; else the plugin's classes stay. */
+    /** Stops the shared buffer pruning thread, which would keep the plugin's classes loaded. */
     public static void end() {
         try {
             Method end = PowerOfTwoBufferPool.class.getDeclaredMethod("disablePruning");
-            end.setAccessible(true); // the driver has no other way
+            end.setAccessible(true); // the driver has no public API for this
             end.invoke(PowerOfTwoBufferPool.DEFAULT);
         } catch (ReflectiveOperationException e) {
             LOG.warn("A thread of MongoDB's driver is left", e);

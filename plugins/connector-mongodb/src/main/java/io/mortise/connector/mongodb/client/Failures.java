@@ -24,23 +24,23 @@ import org.bson.BsonMaximumSizeExceededException;
 
 import java.util.Set;
 
-/** What the driver's failures mean for a connector. */
+/** Classifies and describes the exceptions of the MongoDB driver. */
 public final class Failures {
-    /** A document is there that has the same value in a unique index. */
+    /** The error code for a duplicate value in a unique index. */
     private static final int DUPLICATE_KEY = 11000;
 
     private static final int DETAILS_SHOWN = 500;
 
     /**
-     * Time limits, elections, shutdowns, full disks, blocked writes and what else passes: the codes
-     * of MongoDB's error_codes.yml.
+     * The codes of transient errors, such as timeouts, elections, shutdowns, full disks and blocked
+     * writes. See MongoDB's error_codes.yml.
      */
     private static final Set<Integer> PASSING =
             Set.of(
                     6, 7, 24, 43, 50, 64, 89, 91, 112, 133, 134, 189, 202, 225, 234, 237, 251, 262,
                     290, 371, 9001, 10107, 11600, 11602, 13435, 13436, 14031);
 
-    /** A place in a change stream that is no longer, or never was, in the oplog. */
+    /** The error codes for a change stream position that is not in the oplog. */
     private static final Set<Integer> FORGOTTEN = Set.of(136, 260, 286);
 
     /** A transaction exceeds its size limit or the server's cache, or a command exceeds 16 MiB. */
@@ -58,15 +58,17 @@ public final class Failures {
         };
     }
 
-    /** Whether a change stream cannot go on where it was. */
+    /** Returns true if a change stream cannot resume because its position is not in the oplog. */
     public static boolean forgotten(MongoException failure) {
         return FORGOTTEN.contains(failure.getCode());
     }
 
     /**
-     * As the broker expects it: thrown if it passes, else a refusal.
+     * Translates a driver failure into the exception that the broker expects.
      *
-     * @param what was being done, as "cannot write"
+     * @param what the start of the message, such as "cannot write"
+     * @return the exception to throw if a retry may succeed
+     * @throws RefusedException if the failure is not retriable
      */
     public static RetriableException translated(String what, MongoException failure) {
         String message = what + ": " + text(failure);
@@ -84,7 +86,7 @@ public final class Failures {
             return true;
         }
         return failure instanceof MongoSocketException
-                || failure instanceof MongoInternalException // an answer that cannot be read
+                || failure instanceof MongoInternalException // an unreadable response
                 || failure instanceof MongoTimeoutException
                 || failure instanceof MongoInterruptedException
                 || failure instanceof MongoNotPrimaryException
@@ -95,7 +97,7 @@ public final class Failures {
                 || failure instanceof MongoServerException && PASSING.contains(failure.getCode());
     }
 
-    /** Whether the server's state is at fault, and no document. */
+    /** Returns true if a write failed because of a transient server condition, not a document. */
     public static boolean passing(MongoBulkWriteException failure) {
         return failure.getWriteErrors().stream().anyMatch(it -> PASSING.contains(it.getCode()));
     }
@@ -104,12 +106,12 @@ public final class Failures {
         return failure.getWriteErrors().stream().anyMatch(Failures::duplicate);
     }
 
-    /** A document of the same _id is there. */
+    /** Returns true if a document with the same {@code _id} already exists. */
     public static boolean duplicate(BulkWriteError error) {
         return error.getCode() == DUPLICATE_KEY && error.getMessage().contains("index: _id_ ");
     }
 
-    /** Why the server refuses a document, with the rules of a validator that it breaks. */
+    /** Describes why the server rejected a document, including any violated validator rules. */
     public static String text(BulkWriteError error) {
         String details = error.getDetails().isEmpty() ? "" : ": " + error.getDetails().toJson();
         return error.getMessage()
@@ -119,7 +121,7 @@ public final class Failures {
                 + ")";
     }
 
-    /** In its own words, without answers and addresses of servers around them. */
+    /** Returns the failure's message without the full server response and server address. */
     public static String text(MongoException failure) {
         if (failure instanceof MongoBulkWriteException bulk && !bulk.getWriteErrors().isEmpty()) {
             return text(bulk.getWriteErrors().getFirst());

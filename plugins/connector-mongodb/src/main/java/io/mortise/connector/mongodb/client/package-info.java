@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The driver: how it is opened, and what its failures mean. */
+/** Creates MongoDB clients and classifies the driver's exceptions. */
 @NullMarked
 package io.mortise.connector.mongodb.client;
 

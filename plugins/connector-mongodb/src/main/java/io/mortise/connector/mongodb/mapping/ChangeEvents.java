@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/** Events of MongoDB's change streams to the writes that they tell of. */
+/** Converts MongoDB change stream events to writes. */
 final class ChangeEvents {
     private static final List<String> OF_COLLECTIONS =
             List.of(
@@ -37,11 +37,11 @@ final class ChangeEvents {
 
     private ChangeEvents() {}
 
-    /** Null if it is about no document. */
+    /** Returns the write for an event, or null if the event changes no document. */
     static @Nullable WriteModel<BsonDocument> write(SinkRecord source, FieldTypes types)
             throws RecordMappingException {
         if (source.value() == null) {
-            return null; // follows a deletion, for compaction
+            return null; // the tombstone that follows a delete event, for log compaction
         }
         BsonDocument event = JsonToBson.document(source.value());
         TypedValues.apply(event, types);
@@ -70,9 +70,10 @@ final class ChangeEvents {
     }
 
     /**
-     * Fields that are named by paths.
+     * Returns an update of the fields that an event names by path, or null if nothing changed.
      *
-     * @param description with updatedFields, removedFields and truncatedArrays
+     * @param description the event's updateDescription, with updatedFields, removedFields and
+     *     truncatedArrays
      */
     static @Nullable WriteModel<BsonDocument> change(BsonValue id, @Nullable BsonValue description)
             throws RecordMappingException {

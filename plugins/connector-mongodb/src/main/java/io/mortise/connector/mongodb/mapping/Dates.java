@@ -20,11 +20,11 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 
-/** Dates out of what JSON has for them. */
+/** Converts ISO 8601 text and epoch milliseconds to BSON dates. */
 final class Dates {
     private Dates() {}
 
-    /** Makes a date of a field, if it is there. */
+    /** Converts the field at a path to a date, if the field exists. */
     static void convert(BsonDocument document, String path) throws RecordMappingException {
         int dot = path.indexOf('.');
         if (dot > 0 && !document.containsKey(path)) {
@@ -44,9 +44,7 @@ final class Dates {
         }
     }
 
-    /**
-     * Without a zone it is UTC; what is finer than a millisecond is cut, as MongoDB has no more.
-     */
+    /** Parses a date, in UTC by default, and truncates it to MongoDB's millisecond precision. */
     private static long millis(String path, String text) throws RecordMappingException {
         try {
             return parse(text.strip()).toEpochMilli();

@@ -17,8 +17,8 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Debezium's events to the writes that they tell of: of tables, whose primary key is an object and
- * becomes the _id, and of MongoDB's collections, whose documents travel as text.
+ * Converts Debezium change events to writes. For a table, the primary key object becomes the {@code
+ * _id}. For a MongoDB collection, the event contains the document as a JSON string.
  */
 final class DebeziumEvents {
     private DebeziumEvents() {}
@@ -28,12 +28,12 @@ final class DebeziumEvents {
         void apply(BsonDocument row) throws RecordMappingException;
     }
 
-    /** Null if it is about no document. */
+    /** Returns the write for an event, or null if the event changes no document. */
     static @Nullable WriteModel<BsonDocument> write(
             SinkRecord source, FieldTypes rowTypes, RowConversion conversion)
             throws RecordMappingException {
         if (source.value() == null) {
-            return null; // follows a deletion, for compaction
+            return null; // the tombstone that follows a delete event, for log compaction
         }
         BsonDocument event = payload(JsonToBson.document(source.value()));
         if (!(event.get("op") instanceof BsonString op)) {

@@ -19,7 +19,7 @@ import org.bson.BsonValue;
 
 import java.util.List;
 
-/** Records to writes, as the settings say. */
+/** Maps records to MongoDB writes according to the sink's settings. */
 public final class DocumentMapper {
 
     private final TaskContext context;
@@ -43,7 +43,9 @@ public final class DocumentMapper {
         this.dateFields = settings.list(SinkSettings.DATE_FIELDS);
     }
 
-    /** Never fails: what cannot be written says why. */
+    /**
+     * Maps a record. An invalid record yields a write with a rejection reason, not an exception.
+     */
     public Write map(SinkRecord source) {
         String collection =
                 settings.text(SinkSettings.COLLECTION).replace("${topic}", source.origin());
@@ -131,7 +133,10 @@ public final class DocumentMapper {
                 });
     }
 
-    /** An insert costs the server less than half of a replacement, and nearly always will do. */
+    /**
+     * Inserts a document with an id generated from the record's position, and falls back to a
+     * replacement if it exists. An insert costs the server less than half as much and rarely fails.
+     */
     private Write generated(Write write, BsonDocument document) throws RecordMappingException {
         SinkRecord source = write.source();
         var id =

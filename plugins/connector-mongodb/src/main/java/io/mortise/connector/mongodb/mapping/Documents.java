@@ -21,8 +21,8 @@ import org.bson.BsonValue;
 import java.util.List;
 
 /**
- * Writes of whole documents. Names of fields are text: one with a dot is no path, and one with a
- * dollar no operator.
+ * Builds writes of whole documents. Field names are literal: a dot does not denote a path, and a
+ * dollar sign does not denote an operator.
  */
 final class Documents {
     static final String ID = "_id";
@@ -34,7 +34,7 @@ final class Documents {
 
     private Documents() {}
 
-    /** The document of that id and no other. */
+    /** Returns a filter that matches only the document with this id. */
     static BsonDocument byId(BsonValue id) throws RecordMappingException {
         if (id instanceof BsonArray
                 || id instanceof BsonRegularExpression
@@ -56,7 +56,7 @@ final class Documents {
         return new InsertOneModel<>(whole);
     }
 
-    /** What there was is gone, whatever it was. */
+    /** Returns an upsert that replaces the whole document. */
     static WriteModel<BsonDocument> replace(BsonValue id, BsonDocument document)
             throws RecordMappingException {
         BsonDocument filter = byId(id);
@@ -74,7 +74,7 @@ final class Documents {
                 UPDATE);
     }
 
-    /** Its fields take the place of those of the same names; the others stay. */
+    /** Returns an upsert that sets the given fields and keeps all others. */
     static WriteModel<BsonDocument> update(BsonValue id, BsonDocument document)
             throws RecordMappingException {
         return update(id, document, UPDATE);

@@ -34,21 +34,23 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Reads JSON, also MongoDB's extended JSON, without losing a digit: what neither a long nor a
- * double holds becomes a decimal.
+ * Parses JSON, including MongoDB's extended JSON, without losing digits. A number that neither a
+ * long nor a double can represent becomes a decimal.
  */
 public final class JsonToBson {
     private static final JsonFactory JSON = new JsonFactory();
     private static final JsonFactory LEGACY =
             JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
-    /** MongoDB takes 200 levels, some of which are its commands'. */
+    /** The maximum nesting depth. MongoDB allows 200 levels, and its commands use some of them. */
     static final int MAX_DEPTH = 180;
 
-    /** So many characters are at most 15 digits, which every double of usual size keeps. */
+    /**
+     * A fraction of this many characters has at most 15 digits, which a normal double preserves.
+     */
     private static final int EXACT_LENGTH = 16;
 
-    /** With which extended JSON begins a value that JSON has no type for. */
+    /** The field names that introduce a typed value in extended JSON. */
     private static final Set<String> EXTENDED =
             Set.of(
                     "$oid",
@@ -201,7 +203,7 @@ public final class JsonToBson {
         return text;
     }
 
-    /** The driver knows all forms of it. */
+    /** Parses an extended JSON value with the driver, which supports all its forms. */
     private static BsonValue extended(JsonParser in) throws IOException, RecordMappingException {
         var text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {

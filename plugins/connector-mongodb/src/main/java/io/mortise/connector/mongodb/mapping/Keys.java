@@ -13,13 +13,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Ids of documents out of keys of records. */
+/** Derives document ids from record keys. */
 final class Keys {
     private Keys() {}
 
     /**
-     * The {@code _id} in the key if it is an object that has one, as the source's keys are; else
-     * the object; else the key as text.
+     * Returns the document id for a record. If the key is a JSON object, the id is its {@code _id}
+     * field (as in keys of the MongoDB source), or the whole object if it has none. Any other key
+     * is used as text.
      */
     static BsonValue id(SinkRecord source) throws RecordMappingException {
         byte[] key = source.key();

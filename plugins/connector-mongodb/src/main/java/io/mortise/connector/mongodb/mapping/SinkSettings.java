@@ -93,7 +93,7 @@ public final class SinkSettings {
                         .in("Changes"));
     }
 
-    /** What does not go together. */
+    /** Validates the settings and their combinations, and returns the errors. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(Clients.faults(settings));
         if (settings.text(DATABASE).chars().anyMatch(it -> NOT_IN_A_DATABASE.indexOf(it) >= 0)) {

@@ -15,13 +15,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What becomes of one record.
+ * The write operation that a record is mapped to.
  *
- * @param collection where it goes
- * @param model null: there is nothing to write
- * @param again what to write instead if the document of an insert is there already; null: that is a
- *     fault
- * @param unfit why it can never be written; null: it may be
+ * @param collection the target collection
+ * @param model the operation, or null if there is nothing to write
+ * @param again the fallback if an inserted document already exists, or null if that is an error
+ * @param unfit the reason why the record is rejected, or null if it is not
  */
 public record Write(
         SinkRecord source,
@@ -29,22 +28,22 @@ public record Write(
         @Nullable WriteModel<BsonDocument> model,
         @Nullable WriteModel<BsonDocument> again,
         @Nullable String unfit) {
-    /** So it is written. */
+    /** Returns a copy with the given operation. */
     Write with(@Nullable WriteModel<BsonDocument> how) {
         return new Write(source, collection, how, null, null);
     }
 
-    /** It has been found to be refused by the server. */
+    /** Returns a copy that is rejected for the given reason. */
     public Write refused(String why) {
         return new Write(source, collection, null, null, why);
     }
 
-    /** There is nothing to do for it. */
+    /** Returns a copy with nothing to write. */
     public Write done() {
         return new Write(source, collection, null, null, null);
     }
 
-    /** For a document that is there already. */
+    /** Returns the fallback for a document that already exists, or this write if it has none. */
     public Write repeated() {
         return again == null ? this : new Write(source, collection, again, null, null);
     }
@@ -55,7 +54,10 @@ public record Write(
                 && update.getOptions().equals(Documents.EXISTING);
     }
 
-    /** Identifies the document that it replaces, updates or deletes. Returns null otherwise. */
+    /**
+     * Returns a key for the document that is replaced, updated or deleted, or null for other
+     * writes.
+     */
     public @Nullable Object target() {
         return switch (model) {
             case ReplaceOneModel<BsonDocument> it -> List.of(collection, it.getFilter());

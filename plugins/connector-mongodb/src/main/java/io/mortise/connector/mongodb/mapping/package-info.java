@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** JSON to BSON and back, records to writes of documents; pure. */
+/** Converts JSON to BSON and maps records to document writes. Performs no I/O. */
 @NullMarked
 package io.mortise.connector.mongodb.mapping;
 

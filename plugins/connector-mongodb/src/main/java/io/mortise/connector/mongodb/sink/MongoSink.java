@@ -21,7 +21,7 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.List;
 
-/** Topics to collections. */
+/** The sink connector, which writes records to MongoDB collections. */
 public final class MongoSink implements SinkConnector {
     @Override
     public String name() {
@@ -64,8 +64,8 @@ public final class MongoSink implements SinkConnector {
     }
 
     /**
-     * By transactions where the server is a replica set or a sharded cluster. Otherwise documents
-     * are written again after a failure, under the same ids and to the same effect.
+     * Transactions provide exactly-once delivery on a replica set or sharded cluster. On a
+     * standalone server, documents are rewritten idempotently under the same ids after a failure.
      */
     @Override
     public Guarantee guarantee(Settings settings) {

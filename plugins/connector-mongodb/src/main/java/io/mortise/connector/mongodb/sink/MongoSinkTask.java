@@ -25,14 +25,14 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Writes batches of records, each in one transaction with the positions behind it. A server that
- * has no transactions gets the positions after the documents, and after a crash the same documents
- * again.
+ * Writes each batch of records in one transaction with its next offsets. On a server without
+ * transactions, the offsets are written after the documents, so a crash causes the same documents
+ * to be written again.
  */
 final class MongoSinkTask implements SinkTask {
     private static final Logger LOG = LoggerFactory.getLogger(MongoSinkTask.class);
 
-    /** So many are written together next, and then twice as many. */
+    /** The batch size after the server rejects a write. It doubles with each successful batch. */
     private static final int AFTER_A_REFUSAL = 16;
 
     private final TaskContext context;
@@ -83,7 +83,7 @@ final class MongoSinkTask implements SinkTask {
                     to = Math.min(from + most, writes.size());
                 } catch (RefusedWriteException e) {
                     to = from + mend(writes.subList(from, to), e);
-                    most = AFTER_A_REFUSAL; // where one is there may be more
+                    most = AFTER_A_REFUSAL; // more rejections are likely
                 } catch (MongoException | BsonMaximumSizeExceededException e) {
                     if (!Failures.tooLarge(e)) {
                         throw e;
@@ -121,9 +121,10 @@ final class MongoSinkTask implements SinkTask {
     }
 
     /**
-     * Changes what the server has refused.
+     * Replaces a write that the server rejected with its fallback, a no-op or a rejection.
      *
-     * @return how many to write next: those before it, and itself if it is settled
+     * @return how many writes to send next: all after a fallback, otherwise those up to and
+     *     including the rejected one
      */
     private int mend(List<Write> writes, RefusedWriteException refused) {
         Write write = writes.get(refused.index);
@@ -138,7 +139,7 @@ final class MongoSinkTask implements SinkTask {
         return refused.index + 1;
     }
 
-    /** All of them, or if nothing is tolerated those before the first that does not fit. */
+    /** Commits the writes. If errors are not tolerated, stops before the first rejected record. */
     private void writeTogether(List<Write> writes, boolean last, Rejections rejections)
             throws RefusedWriteException, RejectedRecordException {
         List<RejectedRecord> rejected = new ArrayList<>();

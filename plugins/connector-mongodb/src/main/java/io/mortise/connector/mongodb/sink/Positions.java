@@ -29,9 +29,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The next offset per partition, in the collection {@value #COLLECTION} beside the data: a document
- * for each partition of each connector. It also has the epoch of the last task that began, and an
- * earlier one writes nothing more.
+ * Stores a sink's next offsets in the collection {@value #COLLECTION} of the target database, with
+ * one document for each connector and partition. The document also holds the epoch of the latest
+ * task, which fences earlier tasks.
  */
 final class Positions {
     static final String COLLECTION = "mortise_offsets";
@@ -48,7 +48,7 @@ final class Positions {
         this.epoch = new BsonInt64(context.epoch());
     }
 
-    /** Makes partitions this task's, and reads where each of the connector's goes on. */
+    /** Claims partitions for this task, and returns all stored next offsets of the connector. */
     Map<SinkPartition, Long> begin(Collection<SinkPartition> partitions) {
         List<WriteModel<BsonDocument>> claims = new ArrayList<>();
         partitions.forEach(partition -> claims.add(write(partition, new BsonDocument())));
@@ -69,9 +69,9 @@ final class Positions {
     }
 
     /**
-     * Sets where to go on.
+     * Stores the next offsets.
      *
-     * @param session null: in no transaction
+     * @param session the session of the transaction, or null to write outside a transaction
      */
     void move(@Nullable ClientSession session, Map<SinkPartition, Long> next) {
         List<WriteModel<BsonDocument>> moves = new ArrayList<>();
@@ -81,7 +81,10 @@ final class Positions {
         write(session, moves);
     }
 
-    /** Finds no document of a later task, and so would insert a second one, which is refused. */
+    /**
+     * Returns an upsert that fences this task: its filter does not match a document with a later
+     * epoch, so the server attempts an insert and fails with a duplicate key.
+     */
     private UpdateOneModel<BsonDocument> write(SinkPartition partition, BsonDocument fields) {
         var id =
                 new BsonDocument("connector", new BsonString(connector))

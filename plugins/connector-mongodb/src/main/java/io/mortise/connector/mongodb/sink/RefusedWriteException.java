@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.sink;
 
-/** The server refuses one document; what was written with it may be undone. */
+/** Thrown when the server rejects one document. Other writes of the batch may be rolled back. */
 final class RefusedWriteException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Of the write, among those that were written together. */
+    /** The index of the rejected write in its batch. */
     final int index;
 
     final boolean duplicate;

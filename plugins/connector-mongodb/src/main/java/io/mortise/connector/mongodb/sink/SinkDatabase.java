@@ -30,16 +30,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The database that a sink writes to: documents, and beside them positions. */
+/** A sink's connection to the database that holds its documents and positions. */
 final class SinkDatabase implements AutoCloseable {
     private static final int ATTEMPTS = 5;
     private static final TransactionOptions DURABLE =
             options(WriteConcern.MAJORITY.withJournal(true));
 
-    /** What follows a transaction in the oplog is durable only together with it. */
+    /**
+     * Options for a transaction that need not wait for durability: a later durable transaction
+     * makes all earlier oplog entries durable too.
+     */
     private static final TransactionOptions FOLLOWED = options(WriteConcern.W1);
 
-    /** Else a transaction waits until the one before it is durable. */
+    /**
+     * Disables causal consistency, with which a transaction waits until the previous one is
+     * durable.
+     */
     private static final ClientSessionOptions UNORDERED =
             ClientSessionOptions.builder().causallyConsistent(false).build();
 
@@ -67,21 +73,22 @@ final class SinkDatabase implements AutoCloseable {
                 .build();
     }
 
-    /** Whether documents and positions are written together or not at all. */
+    /** Returns true if documents and positions are written atomically. */
     boolean transactional() {
         return session != null;
     }
 
-    /** What shall be done together. */
+    /** Operations that run in one transaction. */
     interface Work {
         void run(@Nullable ClientSession in) throws RefusedWriteException;
     }
 
     /**
-     * Does it in a transaction if the server has such. It may be done again after a conflict with
-     * somebody else's.
+     * Runs the work in a transaction if the server supports transactions. The work may be retried
+     * after a conflict with another transaction.
      *
-     * @param last it is to be durable; otherwise another follows before anybody is told
+     * @param last whether the commit must be durable; if false, a durable transaction must follow
+     *     before the records are acknowledged
      */
     void together(boolean last, Work work) throws RefusedWriteException {
         if (session == null) {
@@ -107,7 +114,9 @@ final class SinkDatabase implements AutoCloseable {
         }
     }
 
-    /** Writes them in their order, those of one collection at once. */
+    /**
+     * Executes writes in order, with one bulk write for consecutive writes to the same collection.
+     */
     void write(@Nullable ClientSession in, List<Write> writes) throws RefusedWriteException {
         int from = 0;
         while (from < writes.size()) {
@@ -175,7 +184,7 @@ final class SinkDatabase implements AutoCloseable {
         }
     }
 
-    /** Whether the very document that a write would insert is there. */
+    /** Returns true if the write is an insert and an identical document is already stored. */
     boolean has(Write write) {
         if (!(write.model() instanceof InsertOneModel<BsonDocument> insert)) {
             return false;

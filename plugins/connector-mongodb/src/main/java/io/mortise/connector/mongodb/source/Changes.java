@@ -20,12 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A change stream of a collection, a database or all of them. */
+/** A change stream of a collection, a database or the whole deployment. */
 final class Changes implements AutoCloseable {
     private static final int BATCH = 1_000;
     private static final long WAIT_MILLIS = 250;
 
-    /** The first version that splits events of more than 16 MB everywhere. */
+    /** The first major MongoDB version whose releases can all split events larger than 16 MB. */
     private static final int SPLITS = 7;
 
     /**
@@ -45,13 +45,15 @@ final class Changes implements AutoCloseable {
     private final List<BsonDocument> pipeline;
     private @Nullable MongoChangeStreamCursor<RawBsonDocument> cursor;
 
-    /** Behind what {@link #next} answered; null until the server has said where it is. */
+    /**
+     * The resume token after the last event from {@link #next}; null until the server sends one.
+     */
     private @Nullable BsonDocument token;
 
     /**
-     * A stream that is opened when it is read, or at once without a token.
+     * Creates a stream. With a token it is opened on the first read, otherwise immediately.
      *
-     * @param token where to go on; null: at what changes from now on
+     * @param token the resume token, or null to read the changes from now on
      */
     Changes(MongoClient client, Settings settings, @Nullable BsonDocument token) {
         this.client = client;
@@ -64,7 +66,7 @@ final class Changes implements AutoCloseable {
             pipeline.add(new BsonDocument("$changeStreamSplitLargeEvent", new BsonDocument()));
         }
         if (token == null) {
-            cursor = open(); // "from now on" must hold before the task says RUNNING
+            cursor = open(); // fixes the start position before the task reports RUNNING
         }
     }
 
@@ -77,7 +79,10 @@ final class Changes implements AutoCloseable {
         return version.getFirst().asNumber().intValue();
     }
 
-    /** Where a stream is that begins now; what the session reads later is at least as new. */
+    /**
+     * Returns a resume token for the current time. Later reads in the session are at least as
+     * recent.
+     */
     static BsonDocument now(MongoClient client, Settings settings, ClientSession session) {
         ChangeStreamIterable<BsonDocument> stream =
                 settings.has(SourceSettings.DATABASE)
@@ -98,12 +103,12 @@ final class Changes implements AutoCloseable {
         return token;
     }
 
-    /** Whether {@link #next} answers at once. */
+    /** Returns true if {@link #next} can return an event without blocking. */
     boolean ready() {
         return cursor != null && cursor.available() > 0;
     }
 
-    /** The next event; waits for it a second at most, and answers null if there is none. */
+    /** Returns the next event, or null if none arrives within a wait of at most one second. */
     @Nullable BsonDocument next() {
         MongoChangeStreamCursor<RawBsonDocument> open = cursor;
         if (open == null) {
@@ -121,12 +126,12 @@ final class Changes implements AutoCloseable {
         }
         token = event.getDocument("_id");
         if (new BsonString("invalidate").equals(event.get("operationType"))) {
-            close(); // the server has; what follows begins behind it
+            close(); // the server closed the stream; the next read reopens it after this event
         }
         return event;
     }
 
-    /** Its fragments have different fields. */
+    /** Reassembles a split event by merging the fields of its fragments. */
     private static BsonDocument whole(
             MongoChangeStreamCursor<RawBsonDocument> open, BsonDocument first) {
         var event = new BsonDocument();

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Events as if every document that there is were inserted: collection by collection and by
- * ascending id, so that it can go on behind any document.
+ * Reads existing documents as synthetic insert events. Collections are read one at a time in
+ * ascending id order, so the copy can resume after any document.
  */
 final class Copy implements AutoCloseable {
     private static final int BATCH = 1_000;
@@ -49,9 +49,10 @@ final class Copy implements AutoCloseable {
     }
 
     /**
-     * A copy.
+     * Creates a copy of the configured collections.
      *
-     * @param last the event to go on behind, as {@link #next} answered it; null: all
+     * @param last the {@code _id} of the event from {@link #next} after which to resume, or null to
+     *     copy all documents
      */
     Copy(
             MongoClient client,
@@ -88,7 +89,7 @@ final class Copy implements AutoCloseable {
             return;
         }
         MongoDatabase of = client.getDatabase(database);
-        var collections = new BsonDocument("type", new BsonString("collection")); // and no views
+        var collections = new BsonDocument("type", new BsonString("collection")); // excludes views
         for (BsonDocument found : of.listCollections(BsonDocument.class).filter(collections)) {
             String name = found.getString("name").getValue();
             if (!name.startsWith("system.")) {
@@ -97,7 +98,7 @@ final class Copy implements AutoCloseable {
         }
     }
 
-    /** The next one; null if all are copied. */
+    /** Returns the next insert event, or null if all documents have been copied. */
     @Nullable BsonDocument next() {
         while (!left.isEmpty()) {
             if (cursor == null) {
@@ -115,7 +116,7 @@ final class Copy implements AutoCloseable {
 
     private MongoCursor<RawBsonDocument> open(Namespace namespace) {
         List<BsonDocument> pipeline = new ArrayList<>();
-        if (behind != null) { // as an expression it compares values of all types
+        if (behind != null) { // $gt compares values of different types only inside $expr
             pipeline.add(
                     stage(
                             "$match",

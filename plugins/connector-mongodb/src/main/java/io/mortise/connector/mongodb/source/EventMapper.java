@@ -23,7 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Events to records. */
+/** Converts change stream events to source records. */
 final class EventMapper {
     private static final Pattern NOT_IN_A_TOPIC = Pattern.compile("[^a-zA-Z0-9._-]");
     private static final Pattern AT_AN_END = Pattern.compile("^[.]+|[.]+$");
@@ -65,7 +65,7 @@ final class EventMapper {
                 .build();
     }
 
-    /** Null if there is nothing to tell of. */
+    /** Returns the record for an event, or null if the event is skipped. */
     @Nullable SourceRecord record(BsonDocument event, SourcePosition position) {
         BsonDocument content = null;
         if (!documentOnly) {
@@ -73,7 +73,7 @@ final class EventMapper {
         } else if (event.get("fullDocument") instanceof BsonDocument document) {
             content = document;
         } else if (!new BsonString("delete").equals(event.get("operationType"))) {
-            return null; // an update of what is deleted by now, or nothing of a document
+            return null; // the updated document was deleted since, or the event has no document
         }
         byte[] value = null;
         List<Header> headers = List.of();
@@ -107,7 +107,9 @@ final class EventMapper {
         return AT_AN_END.matcher(NOT_IN_A_TOPIC.matcher(topic).replaceAll("_")).replaceAll("");
     }
 
-    /** Of events of one document always the same, so that they stay in order. */
+    /**
+     * Returns the record key. All events of a document have the same key, so they stay in order.
+     */
     private byte @Nullable [] key(BsonDocument event) {
         BsonValue id = event.get("documentKey") instanceof BsonDocument key ? key.get("_id") : null;
         return id == null ? null : new BsonDocument("_id", id).toJson(json).getBytes(UTF_8);

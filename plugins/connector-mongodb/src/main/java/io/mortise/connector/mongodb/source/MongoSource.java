@@ -19,7 +19,7 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.List;
 
-/** Collections and their changes to topics. */
+/** The source connector, which publishes MongoDB documents and their changes to topics. */
 public final class MongoSource implements SourceConnector {
     static final String NO_CHANGES =
             "the server is no replica set, and others have no change streams; start mongod with"
@@ -65,8 +65,8 @@ public final class MongoSource implements SourceConnector {
     }
 
     /**
-     * The place in the change stream is committed with the records. A document that is inserted
-     * while others are copied may be in the copy and come as a change, too.
+     * The change stream position is committed with the records. A document that is inserted during
+     * the initial copy may be delivered twice: in the copy and as a change.
      */
     @Override
     public Guarantee guarantee(Settings settings) {

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads a change stream. If there is to be a copy first, it notes where the stream is, copies, and
- * goes on from there: what changes meanwhile comes after the copy, and nothing is missing.
+ * Reads a change stream. For an initial copy, the task saves the stream's position, copies the
+ * documents and then resumes from that position, so no change made during the copy is lost.
  */
 final class MongoSourceTask implements SourceTask {
     private static final String PARTITION = "changes";
@@ -45,7 +45,7 @@ final class MongoSourceTask implements SourceTask {
     private @Nullable Copy copy;
     private @Nullable Changes changes;
 
-    /** The stream's place that was told last without a record, and when. */
+    /** The resume token that {@link #positions} last reported, at the time {@link #toldAt}. */
     private @Nullable BsonDocument told;
 
     private long toldAt;
@@ -123,7 +123,9 @@ final class MongoSourceTask implements SourceTask {
         return new SourcePosition(PARTITION, offset.toJson());
     }
 
-    /** So that the oplog is not needed from where the last record was. */
+    /**
+     * Reports the stream's position while idle, so that a restart does not need old oplog entries.
+     */
     @Override
     public List<SourcePosition> positions() {
         BsonDocument token = changes == null || copy != null ? null : changes.token();

@@ -34,7 +34,7 @@ final class JdbcSinkConnector implements SinkConnector {
 
     @Override
     public String description() {
-        return "Carries records of topics into tables of MySQL, MariaDB or PostgreSQL";
+        return "Writes records from topics to tables in MySQL, MariaDB or PostgreSQL";
     }
 
     @Override

@@ -30,7 +30,7 @@ final class JdbcSourceConnector implements SourceConnector {
 
     @Override
     public String description() {
-        return "Brings rows of tables, or of a query, of MySQL, MariaDB or PostgreSQL";
+        return "Reads the rows of tables or of a query from MySQL, MariaDB or PostgreSQL";
     }
 
     @Override

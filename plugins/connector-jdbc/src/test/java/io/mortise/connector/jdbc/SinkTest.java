@@ -203,7 +203,7 @@ class SinkTest {
                     Map.entry("{\"n\":1,\"price\":-1}", "SQLSTATE"),
                     Map.entry(
                             "{\"n\":1,\"price\":1.239}",
-                            "more digits behind the point; round.values=true"),
+                            "more digits after the decimal point; round.values=true"),
                     Map.entry("{\"n\":1,\"price\":123456789}", "whose range the number exceeds"),
                     Map.entry("{\"n\":1,\"ratio\":1e400}", "whose range the number exceeds"),
                     Map.entry(

@@ -237,7 +237,7 @@ class SourceTest {
             assertThatThrownBy(run::start)
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining(
-                            "table " + table + " has no primary key that is one whole");
+                            "table " + table + " has no primary key that is a single integer");
         }
     }
 

@@ -39,7 +39,7 @@ public final class Database implements AutoCloseable {
             throws SQLException {
         Dialect dialect = Dialect.of(url);
         if (dialect == null) {
-            throw new RefusedException(Reason.INVALID_CONFIG, "connection.url is of no known kind");
+            throw new RefusedException(Reason.INVALID_CONFIG, "connection.url does not name a supported database");
         }
         Drivers.Lease lease = drivers.lease(dialect.driver());
         Connection connection = null;
@@ -73,9 +73,9 @@ public final class Database implements AutoCloseable {
         if (connection == null) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "connection.url is none that the driver of "
+                    "connection.url is not accepted by the JDBC driver for "
                             + dialect.driver().database()
-                            + " takes");
+                            + "; check the URL's syntax");
         }
         return connection;
     }

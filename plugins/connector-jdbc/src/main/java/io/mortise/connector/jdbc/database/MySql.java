@@ -217,10 +217,10 @@ final class MySql extends Dialect {
                     Reason.INVALID_CONFIG,
                     "table "
                             + table
-                            + " is of the engine "
+                            + " uses the storage engine "
                             + engine
-                            + ", which has no transactions; make it ENGINE=InnoDB, then restart"
-                            + " the connector");
+                            + ", which has no transactions; convert it to ENGINE=InnoDB, then"
+                            + " restart the connector");
         }
         return new Table(table, columns, uniqueKeys(connection, table), false);
     }
@@ -475,8 +475,9 @@ final class MySql extends Dialect {
     @Override
     public String refusal(SQLException failure, boolean upsert) {
         return upsert && failure.getErrorCode() == NOT_NULL
-                ? "another row has the same value in a unique index, or a key that the column's"
-                        + " collation finds equal (utf8mb4_bin tells all keys apart)"
+                ? "another row has the same value in a unique index, or a key that the"
+                        + " column's collation treats as equal (use utf8mb4_bin to distinguish such"
+                        + " keys)"
                 : super.refusal(failure, upsert);
     }
 

@@ -141,7 +141,7 @@ public final class Positions {
             if (there || !database.dialect().rowAtFault(e)) {
                 throw e;
             }
-            throw new SQLException("another task has written of " + of, VICTIM, e);
+            throw new SQLException("another task has stored an offset for " + of, VICTIM, e);
         }
         known.putIfAbsent(of, NONE);
     }
@@ -151,11 +151,11 @@ public final class Positions {
                 Reason.FENCED_EPOCH,
                 "another task of connector "
                         + connector
-                        + " has taken "
+                        + " has taken over partition "
                         + of.topic()
                         + "-"
                         + of.partition()
-                        + " over: "
+                        + ": "
                         + TABLE
                         + " has an epoch later than "
                         + epoch);

@@ -65,7 +65,7 @@ final class DriverLoader extends URLClassLoader {
         try {
             ((Runnable) loadClass(RETIREMENT).getDeclaredConstructor().newInstance()).run();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("drivers cannot be deregistered", e);
+            throw new IllegalStateException("cannot deregister the JDBC drivers", e);
         } finally {
             close();
         }

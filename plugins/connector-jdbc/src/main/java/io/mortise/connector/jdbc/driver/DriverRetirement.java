@@ -23,7 +23,7 @@ public final class DriverRetirement implements Runnable {
         } catch (ClassNotFoundException none) {
             return; // only MySQL's driver starts a thread
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the thread of MySQL's driver does not end", e);
+            throw new IllegalStateException("cannot stop the MySQL driver's cleanup thread", e);
         }
     }
 
@@ -31,7 +31,7 @@ public final class DriverRetirement implements Runnable {
         try {
             DriverManager.deregisterDriver(driver);
         } catch (SQLException e) {
-            throw new IllegalStateException("the driver cannot be deregistered", e);
+            throw new IllegalStateException("cannot deregister the JDBC driver", e);
         }
     }
 }

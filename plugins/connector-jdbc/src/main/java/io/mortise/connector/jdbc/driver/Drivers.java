@@ -129,7 +129,7 @@ public final class Drivers {
                 try {
                     DriverManager.deregisterDriver(registered);
                 } catch (SQLException e) {
-                    throw new IllegalStateException("the driver cannot be deregistered", e);
+                    throw new IllegalStateException("cannot deregister the JDBC driver", e);
                 }
             }
         }
@@ -148,9 +148,10 @@ public final class Drivers {
             release();
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "connection.url wants the JDBC driver of "
+                    "connection.url requires the JDBC driver for "
                             + kind.database()
-                            + ", whose licence does not allow to ship it: put its jar (Maven: "
+                            + ", whose licence does not allow bundling it: put its jar (Maven:"
+                            + " "
                             + kind.coordinates()
                             + ") into the folder "
                             + folder.toAbsolutePath().normalize()
@@ -192,7 +193,7 @@ public final class Drivers {
         try {
             unused.retire();
         } catch (IOException e) {
-            LOG.debug("jars of drivers cannot be closed", e);
+            LOG.debug("Cannot close the JDBC driver jars", e);
         }
     }
 }

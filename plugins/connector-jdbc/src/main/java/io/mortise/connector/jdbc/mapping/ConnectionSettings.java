@@ -29,7 +29,7 @@ public record ConnectionSettings(String url, String user, String password) {
                                         + " jdbc:postgresql://...")
                         .need()
                         .in(CONNECTION),
-                Setting.text("connection.user", "user of the database").in(CONNECTION),
+                Setting.text("connection.user", "database user name").in(CONNECTION),
                 Setting.text("connection.password", "the user's password").hidden().in(CONNECTION));
     }
 
@@ -50,7 +50,7 @@ public record ConnectionSettings(String url, String user, String password) {
         } catch (DateTimeException e) {
             return List.of(
                     new SettingFault(
-                            "db.timezone", "is no time zone such as UTC, +02:00 or Europe/Berlin"));
+                            "db.timezone", "must be a time zone such as UTC, +02:00 or Europe/Berlin"));
         }
     }
 
@@ -89,7 +89,7 @@ public record ConnectionSettings(String url, String user, String password) {
     public RetriableException refused(SQLException e) {
         Dialect dialect = Dialect.of(url);
         if (dialect == null) {
-            throw new IllegalStateException("connected to a URL of no known kind");
+            throw new IllegalStateException("connection.url does not name a supported database");
         }
         if (e.getClass().getSimpleName().equals("PacketTooBigException")) {
             // MySQL's driver read the first bytes of another protocol as a packet length.

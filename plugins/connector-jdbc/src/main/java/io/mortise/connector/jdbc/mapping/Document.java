@@ -100,7 +100,7 @@ public record Document(
             JsonNode part = members.get(column);
             if (part == null) {
                 throw new RecordMappingException(
-                        "it lacks '" + column + "', which pk.fields names");
+                        "the record lacks the field '" + column + "', which pk.fields names");
             }
             texts.add(part.isTextual() ? part.textValue() : part.toString());
         }
@@ -160,8 +160,8 @@ public record Document(
         byte[] key = record.key();
         if (key == null) {
             throw new RecordMappingException(
-                    "pk.mode is record_key, but the record has no key: send one, or have the"
-                            + " primary key taken from the value with pk.mode record_value");
+                    "pk.mode is record_key, but the record has no key: send a key, or set"
+                            + " pk.mode to record_value to take the primary key from the value");
         }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(key)).toString();

@@ -109,7 +109,7 @@ public final class RowMapper {
         }
         requireAll(given);
         if (given.isEmpty()) {
-            throw new RecordMappingException("the record has a value for no column");
+            throw new RecordMappingException("the record has no value for any column");
         }
         Shape shape = shapes.get(given);
         if (shape == null) {

@@ -55,20 +55,22 @@ public record SinkSettings(
                 List.of(
                         Setting.text(
                                         "table.name.format",
-                                        "table, with schema if need be; ${topic} is the topic's"
-                                                + " name, ${table} its part after the last dot")
+                                        "target table, optionally with a schema; ${topic} is"
+                                                + " the topic name, and ${table} is its part after the"
+                                                + " last dot")
                                 .orElse("${topic}")
                                 .in(TABLES),
                         Setting.flag(
                                         "auto.create",
-                                        "make a table that does not exist, with columns for the"
-                                                + " members of the first record")
+                                        "create a missing table, with columns for the fields"
+                                                + " of the first record")
                                 .orElse("false")
                                 .in(TABLES),
                         Setting.flag(
                                         "auto.evolve",
-                                        "add a column for a member that has none; nothing is ever"
-                                                + " changed or dropped")
+                                        "add columns for new fields, and widen a bigint"
+                                                + " column when a fraction arrives; nothing is dropped"
+                                                + " or narrowed")
                                 .orElse("false")
                                 .in(TABLES),
                         Setting.text(
@@ -79,20 +81,21 @@ public record SinkSettings(
                                 .in(ROWS),
                         Setting.text(
                                         "pk.mode",
-                                        "where the primary key is: record_key (the record's key,"
-                                                + " as text or as a JSON object) or record_value"
-                                                + " (members of the value)")
+                                        "source of the primary key: record_key (the record's"
+                                                + " key, as text or as a JSON object) or record_value"
+                                                + " (fields of the value)")
                                 .oneOf("record_key", "record_value")
                                 .orElse("record_key")
                                 .in(ROWS),
                         Setting.list("pk.fields", "columns of the primary key").in(ROWS),
                         Setting.flag(
                                         "delete.enabled",
-                                        "a record without value deletes its key's row; needs"
-                                                + " record_key")
+                                        "delete the row of a record that has no value (a"
+                                                + " tombstone); requires pk.mode record_key")
                                 .orElse("false")
                                 .in(ROWS),
-                        Setting.text("unknown.fields", "what to do with members without column")
+                        Setting.text("unknown.fields", "how to handle fields that have no column: reject the record or"
+                                + " ignore the field")
                                 .oneOf("reject", "ignore")
                                 .orElse("reject")
                                 .in(ROWS),
@@ -105,8 +108,8 @@ public record SinkSettings(
                                 .in(ROWS),
                         Setting.flag(
                                         "round.values",
-                                        "numbers and times with more digits than their column are"
-                                                + " rounded; otherwise such a record does not fit")
+                                        "round numbers and times that have more digits than"
+                                                + " their column; otherwise the record is rejected")
                                 .orElse("false")
                                 .in(ROWS),
                         Setting.text(

@@ -61,10 +61,10 @@ public record SourceSettings(
                 List.of(
                         Setting.text(
                                         MODE,
-                                        "how new rows are known: by a number that grows"
-                                                + " (incrementing), by the time of their last"
-                                                + " change (timestamp), by both, or not at all:"
-                                                + " bulk reads everything each time")
+                                        "how new rows are detected: by an increasing number"
+                                                + " (incrementing), by the time of their last change"
+                                                + " (timestamp), by both, or not at all: bulk reads"
+                                                + " everything each time")
                                 .oneOf(
                                         "incrementing",
                                         "timestamp",
@@ -80,34 +80,34 @@ public record SourceSettings(
                         Setting.text(TIME, "column with the time of the last change").in(WHAT),
                         Setting.text(
                                         ZONE,
-                                        "time zone of that column if it has none; by default the"
-                                                + " server's")
+                                        "time zone of the timestamp column if it has none;"
+                                                + " by default the server's")
                                 .onlyIf("mode=timestamp|timestamp+incrementing")
                                 .in(WHAT),
-                        Setting.list(INCLUDE, "tables to read; all if not said").in(WHAT),
+                        Setting.list(INCLUDE, "tables to read; by default all tables").in(WHAT),
                         Setting.list(EXCLUDE, "tables not to read").in(WHAT),
                         Setting.text(QUERY, "SELECT statement that is read instead of tables")
                                 .in(WHAT),
                         Setting.text("topic", "topic of the records; ${table} is the table's name")
                                 .orElse("${table}")
                                 .in(WHAT),
-                        Setting.integer("batch.max.rows", "rows that are read at once, at most")
+                        Setting.integer("batch.max.rows", "maximum number of rows that one query reads")
                                 .between(1, 10_000)
                                 .orElse("1000")
                                 .in(WHEN),
-                        Setting.integer("poll.interval.ms", "how often is looked for new rows")
+                        Setting.integer("poll.interval.ms", "interval between checks for new rows")
                                 .between(1, Integer.MAX_VALUE)
                                 .orElse("1000")
                                 .in(WHEN),
-                        Setting.integer("table.poll.interval.ms", "how often for new tables")
+                        Setting.integer("table.poll.interval.ms", "interval between checks for new tables")
                                 .between(1, Integer.MAX_VALUE)
                                 .orElse("60000")
                                 .in(WHEN),
                         Setting.integer(
                                         "timestamp.delay.interval.ms",
-                                        "how long a row waits, in every mode but bulk, for"
-                                                + " transactions that began before its own and end"
-                                                + " later")
+                                        "how long a new row is held back so that"
+                                                + " transactions that began earlier can commit; not"
+                                                + " used in mode bulk")
                                 .between(0, Integer.MAX_VALUE)
                                 .orElse("1000")
                                 .in(WHEN)));
@@ -124,27 +124,27 @@ public record SourceSettings(
         }
         boolean byTime = settings.text(MODE).startsWith("timestamp");
         if (byTime && !settings.has(TIME)) {
-            faults.add(new SettingFault(TIME, "is missing: the mode reads by it"));
+            faults.add(new SettingFault(TIME, "is missing: the timestamp modes require it"));
         }
         if (!byTime && settings.has(TIME)) {
-            faults.add(new SettingFault(TIME, "has a meaning only in the modes with timestamp"));
+            faults.add(new SettingFault(TIME, "applies only to the modes timestamp and timestamp+incrementing"));
         }
         if (!settings.has(QUERY)) {
             if (settings.has(INCLUDE) && settings.has(EXCLUDE)) {
-                faults.add(new SettingFault(EXCLUDE, "has no meaning beside " + INCLUDE));
+                faults.add(new SettingFault(EXCLUDE, "cannot be combined with " + INCLUDE));
             }
             if (settings.has(NUMBER) && !settings.text(MODE).endsWith("incrementing")) {
-                faults.add(new SettingFault(NUMBER, "has no meaning in this mode: leave it out"));
+                faults.add(new SettingFault(NUMBER, "applies only to the incrementing modes: remove it"));
             }
             return faults;
         }
         for (String name : List.of(INCLUDE, EXCLUDE)) {
             if (settings.has(name)) {
-                faults.add(new SettingFault(name, "has no meaning, because " + IN_QUERY));
+                faults.add(new SettingFault(name, "cannot be used, because " + IN_QUERY));
             }
         }
         if (!settings.has(NUMBER)) {
-            faults.add(new SettingFault(NUMBER, "is missing: rows need an order, and " + IN_QUERY));
+            faults.add(new SettingFault(NUMBER, "is missing: it is required to order the rows, because " + IN_QUERY));
         }
         if (settings.text("topic").contains("${table}") || !settings.has("topic")) {
             faults.add(

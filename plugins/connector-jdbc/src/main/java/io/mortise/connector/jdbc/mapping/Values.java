@@ -238,7 +238,7 @@ final class Values {
                                 + column.name()
                                 + "' is of type "
                                 + column.type()
-                                + ", the number has more digits behind the point"
+                                + ", and the number has more digits after the decimal point"
                                 + remedy());
             }
             kept = number.setScale(digits, RoundingMode.HALF_UP);
@@ -342,8 +342,8 @@ final class Values {
             throw new RecordMappingException(
                     "column '"
                             + column.name()
-                            + "' has a character set of three bytes, which lacks a character of"
-                            + " the value; make it utf8mb4");
+                            + "' has a character set that cannot store characters beyond"
+                            + " U+FFFF; convert it to utf8mb4");
         }
         return text;
     }
@@ -379,10 +379,10 @@ final class Values {
                         + column.name()
                         + "' is of type "
                         + column.type()
-                        + ", which a JSON "
+                        + ", which cannot store this JSON "
                         + value.getNodeType()
                         + " of "
                         + value.toString().length()
-                        + " characters does not fit");
+                        + " characters");
     }
 }

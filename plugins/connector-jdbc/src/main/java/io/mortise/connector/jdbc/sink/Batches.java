@@ -63,8 +63,8 @@ final class Batches {
     /**
      * Writes records and their offsets.
      *
-     * @throws RejectedRecordException a record does not fit, and none are tolerated; those before
-     *     it are written
+     * @throws RejectedRecordException if a record is invalid and errors are not tolerated; the
+     *     records before it are committed
      */
     void write(List<SinkRecord> records, Rejections rejections)
             throws SQLException, RejectedRecordException {
@@ -134,7 +134,7 @@ final class Batches {
             RowMapper mapper = tables.mapper(topic);
             if (mapper == null) {
                 throw new RecordMappingException(
-                        "there is no table yet, and a record without value makes none");
+                        "the table does not exist yet, and a tombstone cannot create it");
             }
             try {
                 return mapper.map(document);
@@ -171,7 +171,7 @@ final class Batches {
                     database.dialect().checkDeferred(connection);
                 }
                 boolean all = divide(rows);
-                LOG.debug("Rows were written one by one; all were tried: {}", all);
+                LOG.debug("Bisected a batch to find the rejected rows; reached its end: {}", all);
             }
         }
 

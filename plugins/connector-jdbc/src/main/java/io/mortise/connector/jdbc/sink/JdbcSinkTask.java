@@ -69,7 +69,7 @@ public final class JdbcSinkTask implements SinkTask {
             return next;
         } catch (SQLException e) {
             close(database);
-            throw Database.translated(database.dialect(), "cannot begin", e);
+            throw Database.translated(database.dialect(), "cannot start the sink task", e);
         } catch (RuntimeException e) {
             close(database);
             throw e;
@@ -139,7 +139,7 @@ public final class JdbcSinkTask implements SinkTask {
         try {
             database.close();
         } catch (SQLException e) {
-            LOG.debug("connector {}: close failed: {}", context.connector(), Database.text(e));
+            LOG.debug("connector {}: cannot close the database connection: {}", context.connector(), Database.text(e));
         }
     }
 

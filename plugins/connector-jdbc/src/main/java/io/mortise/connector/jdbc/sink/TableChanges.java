@@ -108,13 +108,13 @@ final class TableChanges {
                     widened);
         }
         if (changes.isEmpty()) {
-            throw new RecordMappingException("the value has no member to make a table of");
+            throw new RecordMappingException("the value has no field from which to create a table");
         }
         for (String key : settings.keyColumns()) {
             if (members.entrySet().stream()
                     .noneMatch(
                             it -> it.getKey().equalsIgnoreCase(key) && !it.getValue().isNull())) {
-                throw new RecordMappingException("it lacks '" + key + "', which pk.fields names");
+                throw new RecordMappingException("the record lacks the field '" + key + "', which pk.fields names");
             }
         }
         if (settings.upsert()) {
@@ -141,9 +141,9 @@ final class TableChanges {
                 || column.endsWith(" ")
                 || column.codePoints().anyMatch(it -> it == 0 || !Character.isBmpCodePoint(it))) {
             throw new RecordMappingException(
-                    "a member's name cannot be a column's: that has 1 to "
+                    "a field name is not a valid column name, which must have 1 to "
                             + LONGEST_NAME_BYTES
-                            + " bytes, no NUL, no emoji and no blank at its end");
+                            + " bytes, no NUL, no emoji and no trailing space");
         }
     }
 
@@ -201,7 +201,7 @@ final class TableChanges {
             }
             if (REFUSED_COLUMNS.contains(String.valueOf(e.getSQLState()))) {
                 throw new RecordMappingException(
-                        "its members cannot be columns: " + Database.text(e));
+                        "cannot create columns for the record's fields: " + Database.text(e));
             }
             String hint = before == null ? settings.schemaHint(name) : "";
             throw hint.isEmpty()
@@ -210,7 +210,7 @@ final class TableChanges {
         }
         Table made = database.describe(name);
         if (made == null) {
-            throw new SQLException("table " + name + " was made and is gone");
+            throw new SQLException("table " + name + " no longer exists after it was created or altered");
         }
         return made;
     }
@@ -232,8 +232,8 @@ final class TableChanges {
                 throw new RecordMappingException(
                         "column '"
                                 + column
-                                + "' has whole numbers that a double cannot hold, so it takes no"
-                                + " fraction");
+                                + "' contains integers that a double cannot hold, so it cannot"
+                                + " be widened to store a fraction");
             }
         }
     }

@@ -68,7 +68,7 @@ final class Tables {
                             + table.name()
                             + " has no primary key or unique index of "
                             + String.join(", ", settings.keyColumns())
-                            + " alone (pk.fields), so there is nothing to update by; make one, or"
+                            + " alone (pk.fields), which an upsert requires; create one, or"
                             + " set insert.mode=insert");
         }
         return mapper;

@@ -139,7 +139,7 @@ public final class JdbcSourceTask implements SourceTask {
             try {
                 now.database.close();
             } catch (SQLException e) {
-                LOG.debug("connector {}: close failed: {}", context.connector(), Database.text(e));
+                LOG.debug("connector {}: cannot close the database connection: {}", context.connector(), Database.text(e));
             }
         }
     }

@@ -96,7 +96,7 @@ final class TableReader {
         } catch (JsonProcessingException e) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "the position of " + name + " is no JSON object of columns: " + text);
+                    "the position of " + name + " is not a JSON object of column values: " + text);
         }
         List<String> values = new ArrayList<>();
         for (Column column : order) {
@@ -110,11 +110,11 @@ final class TableReader {
                     Reason.INVALID_CONFIG,
                     "the position of "
                             + name
-                            + " is of "
+                            + " refers to the columns "
                             + stored.keySet()
                             + ", but rows are read by "
                             + order.stream().map(Column::name).toList()
-                            + "; set the mode as it was, or give the connector another position");
+                            + "; restore the previous mode, or change the connector's position");
         }
         position = values;
         if (!values.isEmpty()) {
@@ -217,9 +217,9 @@ final class TableReader {
                         Reason.INVALID_CONFIG,
                         "a row of "
                                 + name
-                                + " has no "
+                                + " has NULL in the column "
                                 + column.name()
-                                + ", by which rows are read; make the column NOT NULL");
+                                + ", by which rows are ordered; make the column NOT NULL");
             }
             at.put(column.name(), text);
         }

@@ -74,7 +74,7 @@ final class TableSearch {
 
     private void leaveOut(String name, String why) {
         if (leftOut.add(name)) {
-            LOG.warn("Not read, and looked at again: {}", why);
+            LOG.warn("Skipping a table, which is checked again every table.poll.interval.ms: {}", why);
         }
     }
 
@@ -95,8 +95,8 @@ final class TableSearch {
             if (key.isEmpty()) {
                 throw refused(
                         table.name(),
-                        "has no primary key to tell its rows apart by; use a mode with"
-                                + " incrementing");
+                        "has no primary key to order its rows by; use mode incrementing or"
+                                + " timestamp+incrementing");
             }
         }
         return new TableReader(
@@ -119,7 +119,7 @@ final class TableSearch {
         }
         throw refused(
                 table.name(),
-                "has no primary key that is one whole number; name a column by"
+                "has no primary key that is a single integer column; set"
                         + " incrementing.column.name, or use another mode");
     }
 
@@ -154,6 +154,6 @@ final class TableSearch {
                         () ->
                                 new RefusedException(
                                         Reason.INVALID_CONFIG,
-                                        "the result of query has no column " + name));
+                                        "the query's result has no column " + name));
     }
 }

@@ -130,10 +130,10 @@ public final class Failures {
             return command.getErrorMessage() + " (MongoDB's code " + command.getErrorCode() + ")";
         }
         if (failure instanceof MongoSecurityException) {
-            return "the server refuses user or password of connection.uri";
+            return "the server rejected the user name or password in connection.uri";
         }
         if (failure instanceof MongoTimeoutException) {
-            return "no server that takes writes answers: " + failure.getMessage();
+            return "no writable server is reachable: " + failure.getMessage();
         }
         if (failure instanceof MongoClientException || failure.getCause() == null) {
             return String.valueOf(failure.getMessage());

@@ -65,7 +65,7 @@ final class ChangeEvents {
                             : change(id, event.get("updateDescription"));
             default ->
                     throw new RecordMappingException(
-                            "an event of the unknown operationType '" + operation + "'");
+                            "the event has the unknown operationType '" + operation + "'");
         };
     }
 
@@ -78,7 +78,7 @@ final class ChangeEvents {
     static @Nullable WriteModel<BsonDocument> change(BsonValue id, @Nullable BsonValue description)
             throws RecordMappingException {
         if (!(description instanceof BsonDocument what)) {
-            throw new RecordMappingException("it has neither the document nor what changed in it");
+            throw new RecordMappingException("the event has neither the full document nor an updateDescription");
         }
         List<BsonDocument> pipeline = PathUpdates.pipeline(what);
         if (!pipeline.isEmpty()) {
@@ -111,9 +111,10 @@ final class ChangeEvents {
                     throw new RecordMappingException(
                             "array '"
                                     + path
-                                    + "' became shorter and was changed besides, which MongoDB"
-                                    + " does not take at once; have the source send whole"
-                                    + " documents (change.stream.full.document=updateLookup)");
+                                    + "' was both truncated and modified, which MongoDB cannot"
+                                    + " apply in one update; configure the source to send"
+                                    + " whole documents"
+                                    + " (change.stream.full.document=updateLookup)");
                 }
             }
             push.put(

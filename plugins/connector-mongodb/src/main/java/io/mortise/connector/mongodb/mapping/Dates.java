@@ -40,7 +40,7 @@ final class Dates {
             document.put(path, new BsonDateTime(value.asNumber().longValue()));
         } else if (value != null && !value.isNull() && !value.isDateTime()) {
             throw new RecordMappingException(
-                    "field '" + path + "' is to be a date and is of type " + value.getBsonType());
+                    "field '" + path + "' must be a date but is of type " + value.getBsonType());
         }
     }
 
@@ -50,7 +50,7 @@ final class Dates {
             return parse(text.strip()).toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             throw new RecordMappingException(
-                    "field '" + path + "' is to be a date such as 2026-12-23T10:00:00Z");
+                    "field '" + path + "' must be a date such as 2026-12-23T10:00:00Z");
         }
     }
 

@@ -37,7 +37,7 @@ final class DebeziumEvents {
         }
         BsonDocument event = payload(JsonToBson.document(source.value()));
         if (!(event.get("op") instanceof BsonString op)) {
-            throw new RecordMappingException("not an event of Debezium: it has no field op");
+            throw new RecordMappingException("not a Debezium event: it has no field op");
         }
         return switch (op.getValue()) {
             case "c", "r", "u" -> {
@@ -58,9 +58,9 @@ final class DebeziumEvents {
             case "m" -> null; // a message in PostgreSQL's log
             default ->
                     throw new RecordMappingException(
-                            "an event whose op is '"
+                            "the event has the unsupported op '"
                                     + op.getValue()
-                                    + "', which is not applied; known are c, r, u and d");
+                                    + "'; the supported operations are c, r, u and d");
         };
     }
 
@@ -74,7 +74,7 @@ final class DebeziumEvents {
     private static BsonValue id(SinkRecord source, BsonDocument event)
             throws RecordMappingException {
         if (source.key() == null) {
-            throw new RecordMappingException("it has no key: does its table have a primary key?");
+            throw new RecordMappingException("the event has no key; check that the source table has a primary key");
         }
         BsonDocument key = payload(JsonToBson.document(source.key()));
         boolean ofMongo =

@@ -76,7 +76,7 @@ public final class DocumentMapper {
     private Write deletion(Write write) throws RecordMappingException {
         if (!settings.flag(SinkSettings.DELETES)) {
             throw new RecordMappingException(
-                    "it has no value; "
+                    "the record has no value; "
                             + SinkSettings.DELETES
                             + "=true deletes the document of its key");
         }

@@ -112,11 +112,11 @@ public final class JsonToBson {
         try (JsonParser in = factory.createParser(json)) {
             JsonToken first = in.nextToken();
             if (first == null) {
-                throw new RecordMappingException("it is empty, and not JSON");
+                throw new RecordMappingException("not JSON: the input is empty");
             }
             BsonValue read = value(in, first, 1, plain, plainField);
             if (in.nextToken() != null) {
-                throw new RecordMappingException("more than one JSON value");
+                throw new RecordMappingException("the input has more than one JSON value");
             }
             return read;
         } catch (JsonProcessingException e) {
@@ -220,8 +220,8 @@ public final class JsonToBson {
         String json = unicode(text.toString());
         if (FINE_DATE.matcher(json).lookingAt()) {
             throw new RecordMappingException(
-                    "a $date has more digits than the milliseconds that MongoDB keeps; send the"
-                            + " time as text, and name its field in date.fields to have it cut");
+                    "a $date has more digits than the milliseconds that MongoDB keeps; send"
+                            + " the time as text, and name its field in date.fields to truncate it");
         }
         try {
             return BsonDocument.parse(json).get("value");
@@ -247,7 +247,8 @@ public final class JsonToBson {
             return new BsonDecimal128(new Decimal128(number));
         } catch (NumberFormatException e) {
             throw new RecordMappingException(
-                    "a number has more digits than the 34 that MongoDB keeps, or is too great");
+                    "a number has more digits than the 34 that MongoDB keeps, or is out of"
+                            + " range");
         }
     }
 }

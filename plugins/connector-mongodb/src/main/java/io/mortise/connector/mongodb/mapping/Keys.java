@@ -25,7 +25,7 @@ final class Keys {
     static BsonValue id(SinkRecord source) throws RecordMappingException {
         byte[] key = source.key();
         if (key == null) {
-            throw new RecordMappingException("it has no key, which is to be the document's _id");
+            throw new RecordMappingException("the record has no key to use as the document's _id");
         }
         if (key.length > 0 && key[0] == '{') {
             BsonValue read = JsonToBson.read(key);

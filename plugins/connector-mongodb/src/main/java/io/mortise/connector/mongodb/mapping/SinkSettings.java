@@ -45,28 +45,28 @@ public final class SinkSettings {
                 Clients.URI,
                 TrustedCertificates.SETTING,
                 Setting.text(DATABASE, "The database to write to.").need().in(Clients.GROUP),
-                Setting.text(COLLECTION, "Its collection; ${topic} stands for the record's topic.")
+                Setting.text(COLLECTION, "The collection to write to; ${topic} stands for the record's topic.")
                         .orElse("${topic}")
                         .in("Documents"),
                 Setting.text(
                                 ID_STRATEGY,
-                                "What a document's _id is: its own or else one made of topic,"
-                                        + " partition and offset (position), the record's key, or"
-                                        + " fields of the value.")
+                                "The source of a document's _id: the value's own _id or else"
+                                        + " topic, partition and offset (position), the record's key"
+                                        + " (key), or fields of the value (fields).")
                         .oneOf(BY_POSITION, BY_KEY, BY_FIELDS)
                         .orElse(BY_POSITION)
                         .in("Documents"),
                 Setting.list(
                                 ID_FIELDS,
-                                "The field that is the _id, or several that make it up together;"
-                                        + " a.b is field b of a.")
+                                "The field or fields that form the _id; a.b is the nested"
+                                        + " field b of a.")
                         .onlyIf(ID_STRATEGY + "=" + BY_FIELDS)
                         .in("Documents"),
                 Setting.text(
                                 WRITE_MODE,
-                                "What becomes of a document that is there already: replaced as a"
-                                        + " whole, updated field by field, or kept (insert), and"
-                                        + " the record does not fit.")
+                                "How to handle an existing document: replace it, update the"
+                                        + " record's fields in it, or keep it and reject the record"
+                                        + " (insert).")
                         .oneOf(REPLACE, UPDATE, INSERT)
                         .orElse(REPLACE)
                         .in("Documents"),
@@ -75,19 +75,19 @@ public final class SinkSettings {
                         .in("Documents"),
                 Setting.list(
                                 DATE_FIELDS,
-                                "Fields to keep as dates: ISO 8601 text, or milliseconds since"
-                                        + " 1970.")
+                                "Fields to store as dates, given as ISO 8601 text, or"
+                                        + " milliseconds since 1970.")
                         .in("Documents"),
                 Setting.flag(
                                 SOURCE_TYPES,
-                                "Dates, decimals, binary and JSON of a database source get their"
-                                        + " BSON types.")
+                                "Stores dates, decimals, binary values and JSON from a"
+                                        + " database source with the matching BSON types.")
                         .orElse("true")
                         .in("Documents"),
                 Setting.text(
                                 CAPTURE,
-                                "Records are changes of another database, as Debezium or MongoDB's"
-                                        + " change streams describe them, to be applied here.")
+                                "Applies records as change events from another database, in"
+                                        + " the format of Debezium or of MongoDB's change streams.")
                         .oneOf(NO_CAPTURE, DEBEZIUM, MONGODB)
                         .orElse(NO_CAPTURE)
                         .in("Changes"));
@@ -100,14 +100,14 @@ public final class SinkSettings {
             faults.add(
                     new SettingFault(
                             DATABASE,
-                            "must be without blanks and any of " + NOT_IN_A_DATABASE.strip()));
+                            "must not contain spaces or any of " + NOT_IN_A_DATABASE.strip()));
         }
         String collection = settings.text(COLLECTION).replace("${topic}", "");
         if (collection.contains("$") || collection.startsWith("system.")) {
             faults.add(
                     new SettingFault(
                             COLLECTION,
-                            "must be without $, but for ${topic}, and not begin with system."));
+                            "must not contain $, except in ${topic}, or begin with system."));
         }
         String strategy = settings.text(ID_STRATEGY);
         if (strategy.equals(BY_FIELDS) && settings.list(ID_FIELDS).isEmpty()) {
@@ -124,7 +124,8 @@ public final class SinkSettings {
                                     + ID_STRATEGY
                                     + "="
                                     + BY_KEY
-                                    + ": a record without a value has nothing but its key"));
+                                    + ": a record without a value identifies its document only"
+                                    + " by its key"));
         }
         return faults;
     }

@@ -30,7 +30,7 @@ public final class MongoSink implements SinkConnector {
 
     @Override
     public String description() {
-        return "Writes records to collections of MongoDB, each into a document.";
+        return "Writes records to MongoDB collections, one document per record.";
     }
 
     @Override

@@ -57,8 +57,8 @@ final class MongoSinkTask implements SinkTask {
                     context.connector(),
                     opened.transactional()
                             ? "documents and positions are written in one transaction"
-                            : "the server is no replica set and has no transactions; after a"
-                                    + " failure documents are written again, to the same effect");
+                            : "the server is not a replica set and has no transactions; after"
+                                    + " a failure, documents are written again idempotently");
             return opened.positions.begin(partitions);
         } catch (MongoException e) {
             stop();

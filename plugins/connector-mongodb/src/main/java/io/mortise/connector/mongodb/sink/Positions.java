@@ -110,7 +110,7 @@ final class Positions {
             if (Failures.duplicate(e)) {
                 throw new RefusedException(
                         Reason.FENCED_EPOCH,
-                        "a later task of connector " + connector + " has gone on in its place");
+                        "a newer task of connector " + connector + " has taken over this task's partitions");
             }
             throw e;
         }

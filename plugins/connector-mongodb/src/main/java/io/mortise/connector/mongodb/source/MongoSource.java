@@ -22,7 +22,7 @@ import java.util.List;
 /** The source connector, which publishes MongoDB documents and their changes to topics. */
 public final class MongoSource implements SourceConnector {
     static final String NO_CHANGES =
-            "the server is no replica set, and others have no change streams; start mongod with"
+            "the server is not a replica set, so it has no change streams; start mongod with"
                     + " --replSet NAME and initiate it once: rs.initiate()";
 
     @Override
@@ -32,7 +32,7 @@ public final class MongoSource implements SourceConnector {
 
     @Override
     public String description() {
-        return "Brings documents of MongoDB and what changes in them.";
+        return "Reads documents and their changes from MongoDB.";
     }
 
     @Override

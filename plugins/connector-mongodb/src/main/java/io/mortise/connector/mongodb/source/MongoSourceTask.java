@@ -148,7 +148,7 @@ final class MongoSourceTask implements SourceTask {
                             + SourceSettings.STARTUP
                             + "="
                             + SourceSettings.COPY
-                            + ", which brings all documents anew. MongoDB says: "
+                            + ", which copies all documents again. MongoDB reported: "
                             + Failures.text(failure));
         }
         return Failures.translated("cannot read changes", failure);

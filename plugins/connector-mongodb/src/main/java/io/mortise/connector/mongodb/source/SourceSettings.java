@@ -42,45 +42,46 @@ final class SourceSettings {
         return List.of(
                 Clients.URI,
                 TrustedCertificates.SETTING,
-                Setting.text(DATABASE, "The database to read; all of them if there is none.")
+                Setting.text(DATABASE, "The database to read; all of them if not set.")
                         .in(WHAT),
-                Setting.text(COLLECTION, "Its collection; all of them if there is none.").in(WHAT),
+                Setting.text(COLLECTION, "The collection to read; all of them if not set.").in(WHAT),
                 Setting.text(
                                 STARTUP,
-                                "Where a new connector begins: at what changes from now on, or"
-                                        + " with a copy of what is there.")
+                                "Where a new connector starts: with the changes from now on"
+                                        + " (latest), or with a copy of the existing documents"
+                                        + " (copy_existing).")
                         .oneOf("latest", COPY)
                         .orElse("latest")
                         .in(WHAT),
                 Setting.text(
                                 PIPELINE,
-                                "Stages of an aggregation that events go through, as a JSON array:"
-                                        + " [{\"$match\": {\"operationType\": \"insert\"}}].")
+                                "Aggregation stages to apply to change events, as a JSON"
+                                        + " array: [{\"$match\": {\"operationType\": \"insert\"}}].")
                         .in(WHAT),
                 Setting.text(
                                 TOPIC,
-                                "Where records go; ${database} and ${collection} are those of the"
-                                        + " document.")
+                                "The topic for records; ${database} and ${collection} are"
+                                        + " those of the document.")
                         .orElse("${database}.${collection}")
                         .in(RECORDS),
                 Setting.flag(
                                 DOCUMENT_ONLY,
-                                "Records hold the document and not the event; a deletion is a"
-                                        + " record without a value.")
+                                "Records contain only the document instead of the change"
+                                        + " event; a deletion is a record without a value.")
                         .orElse("false")
                         .in(RECORDS),
                 Setting.text(
                                 DOCUMENT,
-                                "Whether events of updates have the whole document: as it is when"
-                                        + " the event is read (updateLookup), or as the update left"
-                                        + " it, from the collection's pre- and post-images.")
+                                "Whether update events include the whole document: as it is"
+                                        + " when the event is read (updateLookup), or as the update"
+                                        + " left it, from the collection's pre- and post-images.")
                         .oneOf("default", "updateLookup", "whenAvailable", "required")
                         .orElse("default")
                         .in(RECORDS),
                 Setting.text(
                                 BEFORE,
-                                "Whether events have the document as it was before, from the"
-                                        + " collection's pre- and post-images.")
+                                "Whether events include the document as it was before the"
+                                        + " change, from the collection's pre- and post-images.")
                         .oneOf("off", "whenAvailable", "required")
                         .orElse("off")
                         .in(RECORDS),

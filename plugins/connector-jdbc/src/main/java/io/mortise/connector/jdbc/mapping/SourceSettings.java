@@ -13,16 +13,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A source's settings, named as those of the JDBC source that people know from Kafka Connect.
+ * The settings of a source, named as in the JDBC source for Kafka Connect.
  *
- * @param byTime new rows have a later time in {@code timeColumn}
- * @param byNumber new rows have a greater number in {@code numberColumn}
- * @param numberColumn empty: the primary key, if it is one whole number
- * @param include tables to read; empty: all that there are but those of {@code exclude}
- * @param query read instead of tables; empty: none
- * @param topic of records; ${table} stands for the table
- * @param delayMillis how long a row waits for others that were begun before it
- * @param zone of a time column without one, or null for the zone of the server
+ * @param byTime whether new rows are detected by a later time in {@code timeColumn}
+ * @param byNumber whether new rows are detected by a greater number in {@code numberColumn}
+ * @param numberColumn the incrementing column; if empty, the primary key if it is a single integer
+ * @param include the tables to read; if empty, all tables except those in {@code exclude}
+ * @param query the query to read instead of tables; empty if there is none
+ * @param topic the pattern for topic names, in which ${table} stands for the table
+ * @param delayMillis how long a new row is held back so that earlier transactions can commit
+ * @param zone the time zone of a time column without one, or null for the server's zone
  */
 public record SourceSettings(
         ConnectionSettings connection,
@@ -54,17 +54,17 @@ public record SourceSettings(
         exclude = List.copyOf(exclude);
     }
 
-    /** Every setting, as shown to users. */
+    /** Returns the definitions of all source settings. */
     public static List<Setting> documented() {
         List<Setting> settings = new ArrayList<>(ConnectionSettings.documented());
         settings.addAll(
                 List.of(
                         Setting.text(
                                         MODE,
-                                        "how new rows are known: by a number that grows"
-                                                + " (incrementing), by the time of their last"
-                                                + " change (timestamp), by both, or not at all:"
-                                                + " bulk reads everything each time")
+                                        "how new rows are detected: by an increasing number"
+                                                + " (incrementing), by the time of their last change"
+                                                + " (timestamp), by both, or not at all: bulk reads"
+                                                + " everything each time")
                                 .oneOf(
                                         "incrementing",
                                         "timestamp",
@@ -80,34 +80,34 @@ public record SourceSettings(
                         Setting.text(TIME, "column with the time of the last change").in(WHAT),
                         Setting.text(
                                         ZONE,
-                                        "time zone of that column if it has none; by default the"
-                                                + " server's")
+                                        "time zone of the timestamp column if it has none;"
+                                                + " by default the server's")
                                 .onlyIf("mode=timestamp|timestamp+incrementing")
                                 .in(WHAT),
-                        Setting.list(INCLUDE, "tables to read; all if not said").in(WHAT),
+                        Setting.list(INCLUDE, "tables to read; by default all tables").in(WHAT),
                         Setting.list(EXCLUDE, "tables not to read").in(WHAT),
                         Setting.text(QUERY, "SELECT statement that is read instead of tables")
                                 .in(WHAT),
                         Setting.text("topic", "topic of the records; ${table} is the table's name")
                                 .orElse("${table}")
                                 .in(WHAT),
-                        Setting.integer("batch.max.rows", "rows that are read at once, at most")
+                        Setting.integer("batch.max.rows", "maximum number of rows that one query reads")
                                 .between(1, 10_000)
                                 .orElse("1000")
                                 .in(WHEN),
-                        Setting.integer("poll.interval.ms", "how often is looked for new rows")
+                        Setting.integer("poll.interval.ms", "interval between checks for new rows")
                                 .between(1, Integer.MAX_VALUE)
                                 .orElse("1000")
                                 .in(WHEN),
-                        Setting.integer("table.poll.interval.ms", "how often for new tables")
+                        Setting.integer("table.poll.interval.ms", "interval between checks for new tables")
                                 .between(1, Integer.MAX_VALUE)
                                 .orElse("60000")
                                 .in(WHEN),
                         Setting.integer(
                                         "timestamp.delay.interval.ms",
-                                        "how long a row waits, in every mode but bulk, for"
-                                                + " transactions that began before its own and end"
-                                                + " later")
+                                        "how long a new row is held back so that"
+                                                + " transactions that began earlier can commit; not"
+                                                + " used in mode bulk")
                                 .between(0, Integer.MAX_VALUE)
                                 .orElse("1000")
                                 .in(WHEN)));
@@ -116,7 +116,7 @@ public record SourceSettings(
 
     private static final String QUERY = "query";
 
-    /** What does not go together. */
+    /** Validates the settings and their combinations, and returns the errors. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(ConnectionSettings.faults(settings));
         if (settings.has(ZONE)) {
@@ -124,27 +124,27 @@ public record SourceSettings(
         }
         boolean byTime = settings.text(MODE).startsWith("timestamp");
         if (byTime && !settings.has(TIME)) {
-            faults.add(new SettingFault(TIME, "is missing: the mode reads by it"));
+            faults.add(new SettingFault(TIME, "is missing: the timestamp modes require it"));
         }
         if (!byTime && settings.has(TIME)) {
-            faults.add(new SettingFault(TIME, "has a meaning only in the modes with timestamp"));
+            faults.add(new SettingFault(TIME, "applies only to the modes timestamp and timestamp+incrementing"));
         }
         if (!settings.has(QUERY)) {
             if (settings.has(INCLUDE) && settings.has(EXCLUDE)) {
-                faults.add(new SettingFault(EXCLUDE, "has no meaning beside " + INCLUDE));
+                faults.add(new SettingFault(EXCLUDE, "cannot be combined with " + INCLUDE));
             }
             if (settings.has(NUMBER) && !settings.text(MODE).endsWith("incrementing")) {
-                faults.add(new SettingFault(NUMBER, "has no meaning in this mode: leave it out"));
+                faults.add(new SettingFault(NUMBER, "applies only to the incrementing modes: remove it"));
             }
             return faults;
         }
         for (String name : List.of(INCLUDE, EXCLUDE)) {
             if (settings.has(name)) {
-                faults.add(new SettingFault(name, "has no meaning, because " + IN_QUERY));
+                faults.add(new SettingFault(name, "cannot be used, because " + IN_QUERY));
             }
         }
         if (!settings.has(NUMBER)) {
-            faults.add(new SettingFault(NUMBER, "is missing: rows need an order, and " + IN_QUERY));
+            faults.add(new SettingFault(NUMBER, "is missing: it is required to order the rows, because " + IN_QUERY));
         }
         if (settings.text("topic").contains("${table}") || !settings.has("topic")) {
             faults.add(
@@ -173,7 +173,7 @@ public record SourceSettings(
                 settings.has(ZONE) ? ZoneId.of(settings.text(ZONE)) : null);
     }
 
-    /** Whether everything is read each time. */
+    /** Returns true if each poll cycle reads all rows. */
     public boolean bulk() {
         return !byTime && !byNumber;
     }

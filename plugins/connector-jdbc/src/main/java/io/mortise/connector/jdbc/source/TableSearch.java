@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds what a source reads, and by which columns. */
+/** Finds the tables or query that a source reads, and chooses their ordering columns. */
 final class TableSearch {
     private static final Logger LOG = LoggerFactory.getLogger(TableSearch.class);
     private static final String QUERY = "query";
@@ -29,7 +29,7 @@ final class TableSearch {
     private final Database database;
     private final SourceSettings settings;
 
-    /** Tables of which was said that they are not read. */
+    /** The skipped tables for which a warning has already been logged. */
     private final Set<String> leftOut = new HashSet<>();
 
     TableSearch(Database database, SourceSettings settings) {
@@ -38,10 +38,10 @@ final class TableSearch {
     }
 
     /**
-     * Readers of the tables that somebody wants, or of the query.
+     * Returns readers for the tables, or the query, that the predicate accepts.
      *
-     * @throws RefusedException a table that the settings name cannot be read as they say; others
-     *     are left out
+     * @throws RefusedException if a table that the settings name cannot be read in the configured
+     *     mode; other such tables are skipped
      */
     List<TableReader> readers(Predicate<String> wanted) throws SQLException {
         if (!settings.query().isEmpty()) {
@@ -74,7 +74,7 @@ final class TableSearch {
 
     private void leaveOut(String name, String why) {
         if (leftOut.add(name)) {
-            LOG.warn("Not read, and looked at again: {}", why);
+            LOG.warn("Skipping a table, which is checked again every table.poll.interval.ms: {}", why);
         }
     }
 
@@ -95,8 +95,8 @@ final class TableSearch {
             if (key.isEmpty()) {
                 throw refused(
                         table.name(),
-                        "has no primary key to tell its rows apart by; use a mode with"
-                                + " incrementing");
+                        "has no primary key to order its rows by; use mode incrementing or"
+                                + " timestamp+incrementing");
             }
         }
         return new TableReader(
@@ -119,7 +119,7 @@ final class TableSearch {
         }
         throw refused(
                 table.name(),
-                "has no primary key that is one whole number; name a column by"
+                "has no primary key that is a single integer column; set"
                         + " incrementing.column.name, or use another mode");
     }
 
@@ -154,6 +154,6 @@ final class TableSearch {
                         () ->
                                 new RefusedException(
                                         Reason.INVALID_CONFIG,
-                                        "the result of query has no column " + name));
+                                        "the query's result has no column " + name));
     }
 }

@@ -20,11 +20,11 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 
-/** Dates out of what JSON has for them. */
+/** Converts ISO 8601 text and epoch milliseconds to BSON dates. */
 final class Dates {
     private Dates() {}
 
-    /** Makes a date of a field, if it is there. */
+    /** Converts the field at a path to a date, if the field exists. */
     static void convert(BsonDocument document, String path) throws RecordMappingException {
         int dot = path.indexOf('.');
         if (dot > 0 && !document.containsKey(path)) {
@@ -40,19 +40,17 @@ final class Dates {
             document.put(path, new BsonDateTime(value.asNumber().longValue()));
         } else if (value != null && !value.isNull() && !value.isDateTime()) {
             throw new RecordMappingException(
-                    "field '" + path + "' is to be a date and is of type " + value.getBsonType());
+                    "field '" + path + "' must be a date but is of type " + value.getBsonType());
         }
     }
 
-    /**
-     * Without a zone it is UTC; what is finer than a millisecond is cut, as MongoDB has no more.
-     */
+    /** Parses a date, in UTC by default, and truncates it to MongoDB's millisecond precision. */
     private static long millis(String path, String text) throws RecordMappingException {
         try {
             return parse(text.strip()).toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             throw new RecordMappingException(
-                    "field '" + path + "' is to be a date such as 2026-12-23T10:00:00Z");
+                    "field '" + path + "' must be a date such as 2026-12-23T10:00:00Z");
         }
     }
 

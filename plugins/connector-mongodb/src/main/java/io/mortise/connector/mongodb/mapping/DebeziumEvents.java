@@ -17,8 +17,8 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Debezium's events to the writes that they tell of: of tables, whose primary key is an object and
- * becomes the _id, and of MongoDB's collections, whose documents travel as text.
+ * Converts Debezium change events to writes. For a table, the primary key object becomes the {@code
+ * _id}. For a MongoDB collection, the event contains the document as a JSON string.
  */
 final class DebeziumEvents {
     private DebeziumEvents() {}
@@ -28,16 +28,16 @@ final class DebeziumEvents {
         void apply(BsonDocument row) throws RecordMappingException;
     }
 
-    /** Null if it is about no document. */
+    /** Returns the write for an event, or null if the event changes no document. */
     static @Nullable WriteModel<BsonDocument> write(
             SinkRecord source, FieldTypes rowTypes, RowConversion conversion)
             throws RecordMappingException {
         if (source.value() == null) {
-            return null; // follows a deletion, for compaction
+            return null; // the tombstone that follows a delete event, for log compaction
         }
         BsonDocument event = payload(JsonToBson.document(source.value()));
         if (!(event.get("op") instanceof BsonString op)) {
-            throw new RecordMappingException("not an event of Debezium: it has no field op");
+            throw new RecordMappingException("not a Debezium event: it has no field op");
         }
         return switch (op.getValue()) {
             case "c", "r", "u" -> {
@@ -58,9 +58,9 @@ final class DebeziumEvents {
             case "m" -> null; // a message in PostgreSQL's log
             default ->
                     throw new RecordMappingException(
-                            "an event whose op is '"
+                            "the event has the unsupported op '"
                                     + op.getValue()
-                                    + "', which is not applied; known are c, r, u and d");
+                                    + "'; the supported operations are c, r, u and d");
         };
     }
 
@@ -74,7 +74,7 @@ final class DebeziumEvents {
     private static BsonValue id(SinkRecord source, BsonDocument event)
             throws RecordMappingException {
         if (source.key() == null) {
-            throw new RecordMappingException("it has no key: does its table have a primary key?");
+            throw new RecordMappingException("the event has no key; check that the source table has a primary key");
         }
         BsonDocument key = payload(JsonToBson.document(source.key()));
         boolean ofMongo =

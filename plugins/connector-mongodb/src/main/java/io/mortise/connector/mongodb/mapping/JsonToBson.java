@@ -34,21 +34,23 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Reads JSON, also MongoDB's extended JSON, without losing a digit: what neither a long nor a
- * double holds becomes a decimal.
+ * Parses JSON, including MongoDB's extended JSON, without losing digits. A number that neither a
+ * long nor a double can represent becomes a decimal.
  */
 public final class JsonToBson {
     private static final JsonFactory JSON = new JsonFactory();
     private static final JsonFactory LEGACY =
             JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
-    /** MongoDB takes 200 levels, some of which are its commands'. */
+    /** The maximum nesting depth. MongoDB allows 200 levels, and its commands use some of them. */
     static final int MAX_DEPTH = 180;
 
-    /** So many characters are at most 15 digits, which every double of usual size keeps. */
+    /**
+     * A fraction of this many characters has at most 15 digits, which a normal double preserves.
+     */
     private static final int EXACT_LENGTH = 16;
 
-    /** With which extended JSON begins a value that JSON has no type for. */
+    /** The field names that introduce a typed value in extended JSON. */
     private static final Set<String> EXTENDED =
             Set.of(
                     "$oid",
@@ -110,11 +112,11 @@ public final class JsonToBson {
         try (JsonParser in = factory.createParser(json)) {
             JsonToken first = in.nextToken();
             if (first == null) {
-                throw new RecordMappingException("it is empty, and not JSON");
+                throw new RecordMappingException("not JSON: the input is empty");
             }
             BsonValue read = value(in, first, 1, plain, plainField);
             if (in.nextToken() != null) {
-                throw new RecordMappingException("more than one JSON value");
+                throw new RecordMappingException("the input has more than one JSON value");
             }
             return read;
         } catch (JsonProcessingException e) {
@@ -201,7 +203,7 @@ public final class JsonToBson {
         return text;
     }
 
-    /** The driver knows all forms of it. */
+    /** Parses an extended JSON value with the driver, which supports all its forms. */
     private static BsonValue extended(JsonParser in) throws IOException, RecordMappingException {
         var text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
@@ -218,8 +220,8 @@ public final class JsonToBson {
         String json = unicode(text.toString());
         if (FINE_DATE.matcher(json).lookingAt()) {
             throw new RecordMappingException(
-                    "a $date has more digits than the milliseconds that MongoDB keeps; send the"
-                            + " time as text, and name its field in date.fields to have it cut");
+                    "a $date has more digits than the milliseconds that MongoDB keeps; send"
+                            + " the time as text, and name its field in date.fields to truncate it");
         }
         try {
             return BsonDocument.parse(json).get("value");
@@ -245,7 +247,8 @@ public final class JsonToBson {
             return new BsonDecimal128(new Decimal128(number));
         } catch (NumberFormatException e) {
             throw new RecordMappingException(
-                    "a number has more digits than the 34 that MongoDB keeps, or is too great");
+                    "a number has more digits than the 34 that MongoDB keeps, or is out of"
+                            + " range");
         }
     }
 }

@@ -13,18 +13,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Ids of documents out of keys of records. */
+/** Derives document ids from record keys. */
 final class Keys {
     private Keys() {}
 
     /**
-     * The {@code _id} in the key if it is an object that has one, as the source's keys are; else
-     * the object; else the key as text.
+     * Returns the document id for a record. If the key is a JSON object, the id is its {@code _id}
+     * field (as in keys of the MongoDB source), or the whole object if it has none. Any other key
+     * is used as text.
      */
     static BsonValue id(SinkRecord source) throws RecordMappingException {
         byte[] key = source.key();
         if (key == null) {
-            throw new RecordMappingException("it has no key, which is to be the document's _id");
+            throw new RecordMappingException("the record has no key to use as the document's _id");
         }
         if (key.length > 0 && key[0] == '{') {
             BsonValue read = JsonToBson.read(key);

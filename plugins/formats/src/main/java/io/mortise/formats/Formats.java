@@ -10,7 +10,7 @@ import io.mortise.spi.connector.RecordFormat;
 
 import java.util.List;
 
-/** All of them. */
+/** Provides the Avro, Protobuf and JSON Schema formats. */
 public final class Formats implements FormatProvider {
     @Override
     public List<RecordFormat> formats() {

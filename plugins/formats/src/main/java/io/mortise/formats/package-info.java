@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Formats of records that need libraries: Avro, Protobuf, JSON Schema. */
+/** The record formats that need third-party libraries: Avro, Protobuf and JSON Schema. */
 @NullMarked
 package io.mortise.formats;
 

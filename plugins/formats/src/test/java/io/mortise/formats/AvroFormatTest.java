@@ -142,7 +142,7 @@ class AvroFormatTest {
             try {
                 assertThat(converter.toJson(bytes)).isNotEmpty();
             } catch (IllegalArgumentException refused) {
-                assertThat(refused).message().startsWith("it is not of the Avro schema: ");
+                assertThat(refused).message().startsWith("the value does not match the Avro schema: ");
             }
         }
     }
@@ -153,7 +153,7 @@ class AvroFormatTest {
         byte[] prefixed =
                 ByteBuffer.allocate(plain.length + 5).put((byte) 0).putInt(77).put(plain).array();
         assertThatThrownBy(() -> converter.toJson(prefixed))
-                .hasMessageContaining("Confluent schema registry, 77: then set schema.id");
+                .hasMessageContaining("Confluent schema registry ID 77: if so, set schema.id");
         RecordFormat.Converter of77 =
                 converter("avro", Map.of("schema", SCHEMA, "schema.id", "77"));
         assertThat(toJson(of77, prefixed)).isEqualTo(JSON);

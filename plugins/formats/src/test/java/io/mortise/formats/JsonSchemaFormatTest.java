@@ -37,7 +37,7 @@ class JsonSchemaFormatTest {
                 .hasMessageContaining("/id: must have a minimum")
                 .hasMessageContaining("/to");
         assertThatThrownBy(() -> fromJson(converter, "{}")).hasMessageContaining("id");
-        assertThatThrownBy(() -> fromJson(converter, "{")).hasMessageContaining("no JSON");
+        assertThatThrownBy(() -> fromJson(converter, "{")).hasMessageContaining("not valid JSON");
     }
 
     /** Its own draft is known without asking anybody. */

@@ -136,11 +136,11 @@ class ProtobufFormatTest {
         assertRefused("{\"total\":1e300000000}", "a whole number");
         assertRefused("{\"total\":-1}", "without a sign");
         assertRefused("{\"colour\":1}", "no field colour");
-        assertRefused("{\"lines\":[{\"name\":1}]}", "lines[0].name is 1 and not a text");
+        assertRefused("{\"lines\":[{\"name\":1}]}", "lines[0].name is 1 and not a string");
         assertThatThrownBy(() -> orders().toJson(new byte[] {8}))
-                .hasMessageContaining("is no shop.Order");
+                .hasMessageContaining("is not a valid shop.Order");
         assertThatThrownBy(() -> orders("message", "shop.Ordr"))
-                .hasMessageContaining("no message shop.Ordr; there are");
+                .hasMessageContaining("no message shop.Ordr; the available messages are");
     }
 
     private static void assertRefused(String json, String message) {

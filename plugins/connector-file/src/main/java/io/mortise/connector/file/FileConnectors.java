@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A sink and a source for files. */
+/** Provides the file sink and the file source. */
 public final class FileConnectors implements ConnectorProvider {
     private volatile List<Connector> connectors = List.of();
 

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes a line for each record. */
+/** A sink connector that writes each record to a file as one line. */
 final class FileSink implements SinkConnector {
     private final Folders folders;
 
@@ -33,22 +33,22 @@ final class FileSink implements SinkConnector {
 
     @Override
     public String description() {
-        return "Writes records to files, a line each.";
+        return "Writes records to files, one line per record.";
     }
 
     @Override
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>();
-        settings.add(Setting.text("path", "folder for the files; made if it is not there").need());
+        settings.add(Setting.text("path", "folder for the files; created if missing").need());
         settings.addAll(LineFormat.settings());
-        settings.add(Setting.list("csv.columns", "fields that are written").onlyIf("format=csv"));
+        settings.add(Setting.list("csv.columns", "fields of the value to write").onlyIf("format=csv"));
         settings.add(
-                Setting.integer("roll.bytes", "a new file begins when one is as long as this")
+                Setting.integer("roll.bytes", "size at which a new file is started")
                         .between(1, Long.MAX_VALUE)
                         .orElse("134217728")
                         .in("Files"));
         settings.add(
-                Setting.integer("roll.ms", "a new file begins when one is as old as this; 0: never")
+                Setting.integer("roll.ms", "age at which a new file is started; 0: never")
                         .between(0, Long.MAX_VALUE)
                         .orElse("0")
                         .in("Files"));
@@ -59,7 +59,7 @@ final class FileSink implements SinkConnector {
     public List<SettingFault> validate(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(LineFormat.faults(settings));
         if (settings.text("format").equals("csv") && settings.list("csv.columns").isEmpty()) {
-            faults.add(new SettingFault("csv.columns", "is needed: which fields are written?"));
+            faults.add(new SettingFault("csv.columns", "is needed for format csv: list the fields to write"));
         }
         try {
             folders.resolve(settings.text("path"));
@@ -74,14 +74,14 @@ final class FileSink implements SinkConnector {
         Path folder = folders.resolve(context.settings().text("path"));
         Path there = folder;
         while (!Files.exists(there)) {
-            there = there.getParent(); // at the latest the root is there
+            there = there.getParent(); // ends at the root, which always exists
         }
         if (!Files.isDirectory(there) || !Files.isWritable(there)) {
-            throw new IOException(there + " is no folder that the broker may write in");
+            throw new IOException(there + " is not a folder that the broker can write to");
         }
     }
 
-    /** Lines and positions are safe together. */
+    /** Lines and the position after them are committed together. */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.EXACTLY_ONCE;

@@ -18,7 +18,7 @@ import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes a record of each line. */
+/** A source connector that reads each line of a file as one record. */
 final class FileSource implements SourceConnector {
     private final Folders folders;
 
@@ -33,7 +33,7 @@ final class FileSource implements SourceConnector {
 
     @Override
     public String description() {
-        return "Reads files as they grow, a record for each line.";
+        return "Reads files as they grow, one record per line.";
     }
 
     @Override
@@ -42,7 +42,8 @@ final class FileSource implements SourceConnector {
         settings.add(
                 Setting.text(
                                 "path",
-                                "a file, or several as in logs/*.log: * and ? in the name only")
+                                "file to read, or a pattern such as logs/*.log; * and"
+                                        + " ? are allowed in the file name only")
                         .need());
         settings.add(
                 Setting.text("topic", "topic of the records; ${file} is the name of the file")
@@ -65,13 +66,14 @@ final class FileSource implements SourceConnector {
         settings.add(
                 Setting.flag(
                                 "complete",
-                                "files are whole when they appear: a last line needs no line break")
+                                "whether files are complete when they appear, so that"
+                                        + " the last line needs no line break")
                         .orElse("false"));
         settings.add(
                 Setting.text("charset", "UTF-8, UTF-16, ISO-8859-1, windows-1252 or another")
                         .orElse("UTF-8"));
         settings.add(
-                Setting.integer("line.max.bytes", "a longer line does not fit")
+                Setting.integer("line.max.bytes", "maximum length of a line; longer lines are rejected")
                         .between(16, 64 << 20)
                         .orElse("1048576"));
         return settings;
@@ -83,7 +85,7 @@ final class FileSource implements SourceConnector {
         try {
             Charset.forName(settings.text("charset"));
         } catch (IllegalArgumentException e) {
-            faults.add(new SettingFault("charset", "is no character set that there is"));
+            faults.add(new SettingFault("charset", "is not a supported character set"));
         }
         try {
             folders.resolve(settings.text("path"));
@@ -102,7 +104,7 @@ final class FileSource implements SourceConnector {
         return new WatchedFiles(folders.resolve(context.settings().text("path")));
     }
 
-    /** The broker commits the place in a file together with the records before it. */
+    /** The broker commits the file position together with the records before it. */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.EXACTLY_ONCE;

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Files: records to lines, and lines to records. */
+/** The file connectors: a sink that writes records as lines, and a source that reads lines. */
 @NullMarked
 package io.mortise.connector.file;
 

@@ -64,7 +64,7 @@ final class EndToEndTest {
             awaitWritten("{\"id\":1}", "{\"id\":2}", "{\"id\":3}");
             broker.produce("orders", "4", "no JSON");
             assertThat(broker.awaitState("f", "FAILED").toString())
-                    .contains("orders-0 offset 3: it is no JSON");
+                    .contains("orders-0 offset 3: the value is not valid JSON");
         }
     }
 

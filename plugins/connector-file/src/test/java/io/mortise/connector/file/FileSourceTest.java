@@ -134,7 +134,7 @@ final class FileSourceTest extends SourceConnectorTck {
         }
         try (SourceHarness harness = harness("format", "text")) {
             assertThatThrownBy(() -> brought(harness, 1))
-                    .hasMessageContaining("is in UTF-16BE, as its byte order mark says");
+                    .hasMessageContaining("is in UTF-16BE according to its byte order mark");
         }
     }
 

@@ -9,7 +9,7 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** What this plugin offers. */
+/** Provides the HTTP sink and the HTTP source. */
 public final class HttpConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {

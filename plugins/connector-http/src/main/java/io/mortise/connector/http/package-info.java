@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** HTTP as a sink and as a source of topics. */
+/** The HTTP connectors: a sink that sends webhooks, and a source that receives requests. */
 @NullMarked
 package io.mortise.connector.http;
 

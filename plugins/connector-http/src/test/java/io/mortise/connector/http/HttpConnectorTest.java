@@ -148,7 +148,7 @@ class HttpConnectorTest {
                                         PLUGIN,
                                         "moved",
                                         "{\"url\": \"localhost/x\", \"header.Host\": \"x\"}"))
-                .hasMessageContaining("url: must be as http://HOST/PATH");
+                .hasMessageContaining("url: must have the form http://HOST/PATH");
     }
 
     @Test
@@ -235,7 +235,7 @@ class HttpConnectorTest {
                     .isEqualTo("%FF%00");
             assertThat(run.rejected())
                     .extracting(it -> it.why())
-                    .containsExactly("its value is no JSON");
+                    .containsExactly("the value is not valid JSON");
         }
     }
 

@@ -34,9 +34,9 @@ class WebhookRulesTest {
         for (String host : new String[] {"127.0.0.2", "127.0.0.3", "::1", "::ffff:127.0.0.2"}) {
             assertThatThrownBy(() -> guard.check(host))
                     .as(host)
-                    .hasMessageContaining("lets no webhook reach", "deniedAddresses");
+                    .hasMessageContaining("not allowed to reach", "deniedAddresses");
         }
         assertThatThrownBy(() -> new AddressGuard("10.0.0.0/33"))
-                .hasMessageContaining("'10.0.0.0/33' is no network");
+                .hasMessageContaining("'10.0.0.0/33' is not a network");
     }
 }

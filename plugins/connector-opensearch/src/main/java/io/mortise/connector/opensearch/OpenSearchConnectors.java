@@ -8,7 +8,7 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** What this plugin offers. */
+/** Provides the OpenSearch sink. */
 public final class OpenSearchConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** OpenSearch and Elasticsearch as sinks of topics. */
+/** A sink connector for OpenSearch and Elasticsearch. */
 @NullMarked
 package io.mortise.connector.opensearch;
 

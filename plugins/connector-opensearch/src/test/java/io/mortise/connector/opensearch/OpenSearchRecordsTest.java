@@ -166,8 +166,8 @@ class OpenSearchRecordsTest {
         assertThat(sources(topic)).containsExactly("{\"n\":1}", "{\"n\":3}");
         assertThat(rejected).hasSize(3);
         assertThat(rejected.get(0)).startsWith("1: 400 mapper_parsing_exception");
-        assertThat(rejected.get(1)).contains("2: the cluster takes no request of 20");
-        assertThat(rejected.get(2)).isEqualTo("3: its value is not a JSON object");
+        assertThat(rejected.get(1)).contains("2: the cluster does not accept a request of 20");
+        assertThat(rejected.get(2)).isEqualTo("3: the value is not a JSON object");
     }
 
     @Test
@@ -326,7 +326,7 @@ class OpenSearchRecordsTest {
                 new ActionMapper(new Settings(Map.of("document.id.strategy", "key")), name -> name);
         byte[] key = {0, 0, 0, (byte) 200};
         var record = new SinkRecord(topic, topic, 0, 0, 0, key, "{}".getBytes(UTF_8), List.of());
-        assertThat(mapper.map(record).unfit()).contains("its key is no _id");
+        assertThat(mapper.map(record).unfit()).contains("the key is not a valid _id");
     }
 
     /** Answers are matched to updates by their order, so a refused one must leave no gap. */

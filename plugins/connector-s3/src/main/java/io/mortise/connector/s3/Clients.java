@@ -32,7 +32,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 
-/** Clients of S3, and what their failures mean. */
+/** Creates S3 clients and classifies their failures as retriable or permanent. */
 final class Clients {
     static final String TIMEOUT = "timeout.ms";
     static final String MIN_RATE = "upload.min.bytes.per.second";
@@ -50,7 +50,7 @@ final class Clients {
 
     private Clients() {}
 
-    /** What is wrong with an address; empty if nothing is. */
+    /** Returns the error message for an invalid endpoint, or an empty string if it is valid. */
     static String fault(String endpoint) {
         if (endpoint.isEmpty()) {
             return "";
@@ -72,7 +72,7 @@ final class Clients {
                 settings.integer(TIMEOUT) + bytes * 1_000 / settings.integer(MIN_RATE));
     }
 
-    /** Everything it needs is in the settings: it asks no file and no metadata service. */
+    /** Creates a client from the settings alone, without profile files or a metadata service. */
     static S3Client open(Settings settings) {
         return open(settings, Duration.ofMillis(settings.integer(TIMEOUT)), MAX_RESPONSE_BYTES);
     }
@@ -109,8 +109,10 @@ final class Clients {
     }
 
     /**
-     * @throws RetriableException it cannot be asked now
-     * @throws RefusedException it is not there, or not for this key
+     * Checks that the bucket exists and is accessible.
+     *
+     * @throws RetriableException if S3 is temporarily unavailable
+     * @throws RefusedException if the bucket does not exist or the credentials have no access
      */
     static void findBucket(S3Client client, String bucket) throws RetriableException {
         try {
@@ -120,7 +122,7 @@ final class Clients {
         }
     }
 
-    /** A failure that another try may mend; throws one that an operator must mend. */
+    /** Returns the exception for a retriable failure, or throws if an operator must intervene. */
     static RetriableException translated(String what, SdkException failure) {
         if (failure instanceof S3Exception answer) {
             int status = answer.statusCode();
@@ -153,7 +155,7 @@ final class Clients {
                     } catch (UncheckedIOException broken) {
                         throw broken.getCause();
                     } catch (IllegalArgumentException noStatus) {
-                        throw new IOException("the answer is no valid HTTP", noStatus);
+                        throw new IOException("the response is not valid HTTP", noStatus);
                     }
                 }
 
@@ -188,9 +190,9 @@ final class Clients {
 
     private static String meaning(int status) {
         return switch (status) {
-            case FORBIDDEN -> "the key is wrong, or may not do this";
+            case FORBIDDEN -> "the key is wrong or lacks permission";
             case NOT_FOUND -> "does not exist";
-            default -> "S3 answered";
+            default -> "S3 returned an error";
         };
     }
 }

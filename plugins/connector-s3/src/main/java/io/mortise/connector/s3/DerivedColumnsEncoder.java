@@ -40,7 +40,7 @@ final class DerivedColumnsEncoder implements ObjectFormat.Encoder {
 
     private static final String VALUE = "_value";
 
-    /** Names the fields whose cell is NULL although their value is not. */
+    /** The column that lists the fields whose cell is NULL although their value is not. */
     private static final String OMITTED = "_omitted";
 
     private final PageCompressor compressor;

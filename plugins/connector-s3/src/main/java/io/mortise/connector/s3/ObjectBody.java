@@ -7,7 +7,7 @@ import io.mortise.spi.connector.SinkRecord;
 
 import java.io.IOException;
 
-/** An object that is being gathered, of one partition. One thread. */
+/** Buffers the records of one partition for one S3 object. Not thread-safe. */
 final class ObjectBody {
     private final String name;
     private final long begunNanos;
@@ -33,7 +33,7 @@ final class ObjectBody {
         nextOffset = record.offset() + 1;
     }
 
-    /** A record that does not fit. */
+    /** Advances the offset past a rejected record without adding it. */
     void pass(SinkRecord record) {
         nextOffset = record.offset() + 1;
     }
@@ -51,7 +51,7 @@ final class ObjectBody {
         return firstMillis;
     }
 
-    /** Behind the last record. */
+    /** Returns the offset after the last record that was added or skipped. */
     long nextOffset() {
         return nextOffset;
     }
@@ -68,7 +68,7 @@ final class ObjectBody {
         return nowNanos - begunNanos;
     }
 
-    /** All bytes; nothing can be added after it. */
+    /** Returns the encoded object. No records can be added afterwards. */
     byte[] finish() throws IOException {
         return encoder.finish();
     }

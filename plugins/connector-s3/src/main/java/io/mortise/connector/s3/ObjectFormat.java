@@ -9,29 +9,29 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 
-/** How records become the bytes of objects. One thread. */
+/** Encodes records as the content of S3 objects. Not thread-safe. */
 interface ObjectFormat {
-    /** What names of objects end with. */
+    /** Returns the extension of object names. */
     String ending();
 
     String contentType();
 
-    /** Null unless objects are compressed as a whole. */
+    /** Returns the Content-Encoding, or null unless objects are compressed as a whole. */
     @Nullable String contentEncoding();
 
     Encoder begin() throws IOException;
 
-    /** One object, on the heap; it may be abandoned. */
+    /** Encodes one object on the heap. An encoder may be discarded without being finished. */
     interface Encoder {
         /**
          * Adds a record.
          *
-         * @return its bytes before compression
-         * @throws RecordMappingException nothing of it was added
+         * @return the size of the record in bytes before compression
+         * @throws RecordMappingException if the record cannot be encoded; the object is unchanged
          */
         long add(SinkRecord record) throws RecordMappingException, IOException;
 
-        /** All bytes; called once. */
+        /** Returns the encoded object. Called once. */
         byte[] finish() throws IOException;
     }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names of objects: no two records of a topic may give the same. */
+/** Builds object names from a pattern, which must yield a unique name for each record. */
 final class ObjectName {
     static final String DEFAULT = "${topic}/${partition}/${offset}";
 
@@ -24,23 +24,23 @@ final class ObjectName {
 
     private ObjectName() {}
 
-    /** What is wrong with a pattern; empty if nothing is. */
+    /** Returns the error message for an invalid pattern, or an empty string if it is valid. */
     static String fault(String pattern) {
         Matcher matcher = PLACEHOLDER.matcher(pattern);
         while (matcher.find()) {
             if (!KNOWN.contains(matcher.group(1))) {
-                return matcher.group() + " is not known";
+                return matcher.group() + " is not a known placeholder";
             }
         }
         for (String needed : NEEDED) {
             if (!pattern.contains("${" + needed + "}")) {
-                return "must hold ${" + needed + "}, or objects would have the same name";
+                return "must contain ${" + needed + "}, or objects would have the same name";
             }
         }
         return pattern.startsWith("/") ? "must not begin with /" : "";
     }
 
-    /** The name of the object whose first record this is. */
+    /** Returns the name of the object that begins with the given record. */
     static String of(String pattern, SinkRecord first, String ending) {
         ZonedDateTime time =
                 Instant.ofEpochMilli(Math.max(0, first.timestampMillis())).atZone(ZoneOffset.UTC);

@@ -14,11 +14,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.zip.GZIPOutputStream;
 
-/** Compresses Parquet's pages; the library's own codecs need Hadoop and native code. One thread. */
+/**
+ * Compresses Parquet pages. Replaces the library's codecs, which need Hadoop and native code. Not
+ * thread-safe.
+ */
 final class PageCompressor implements BytesInputCompressor {
     private final CompressionCodecName codec;
 
-    /** Takes a value of object.compression. */
+    /** Creates a compressor for a value of {@code object.compression}. */
     PageCompressor(String name) {
         codec =
                 name.equals("none")
@@ -59,6 +62,6 @@ final class PageCompressor implements BytesInputCompressor {
 
     @Override
     public void release() {
-        // it holds nothing between pages
+        // No resources are held between pages.
     }
 }

@@ -36,10 +36,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A member of JSON values as an optional column.
+ * An optional Parquet column that is filled from a field of JSON values.
  *
- * @param typeName as the user wrote it
- * @param conversion one of {@link ParquetValues}
+ * @param typeName the name of the type, as used in the setting
+ * @param conversion the conversion method from {@link ParquetValues}
  */
 record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Object> conversion) {
     static final String SETTING = "parquet.columns";
@@ -49,9 +49,9 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
     private static final int MAX_PRECISION = 38;
 
     /**
-     * Reads the setting.
+     * Parses the value of {@code parquet.columns}.
      *
-     * @throws IllegalArgumentException it is wrong, in plain words
+     * @throws IllegalArgumentException if the value is invalid, with a message for the user
      */
     static List<ParquetColumn> parse(String setting) {
         List<ParquetColumn> columns = new ArrayList<>();
@@ -68,7 +68,7 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
                 throw new IllegalArgumentException("'" + entry.strip() + "' must be NAME:TYPE");
             }
             if (!names.add(name)) {
-                throw new IllegalArgumentException("there is a column " + name + " already");
+                throw new IllegalArgumentException("column " + name + " already exists");
             }
             columns.add(
                     of(
@@ -80,7 +80,7 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
         return columns;
     }
 
-    /** Returns the column for a field with a type of the source. */
+    /** Returns the column for a field whose type the source declares. */
     static ParquetColumn of(String name, FieldType type) {
         if (type.array()) {
             return of(name, "json");
@@ -163,7 +163,7 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
         int scale = Integer.parseInt(parts.group(2));
         if (precision < 1 || precision > MAX_PRECISION || scale > precision) {
             throw new IllegalArgumentException(
-                    type + " must have a precision of 1 to 38, and a scale up to that");
+                    type + " must have a precision of 1 to 38, and a scale no greater than the precision");
         }
         return new ParquetColumn(
                 optional(BINARY).as(decimalType(scale, precision)).named(name),
@@ -171,7 +171,7 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
                 it -> ParquetValues.decimal(it, precision, scale));
     }
 
-    /** Its cell in the row of a JSON object. */
+    /** Returns this column's cell for a JSON object, or null if the field is missing or null. */
     @Nullable Object cell(JsonNode value, FieldTypes types) throws RecordMappingException {
         FieldType declared = types.topLevel().get(type.getName());
         if (declared != null && declared.unchanged()) {
@@ -185,7 +185,7 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
             return member == null || member.isNull() ? null : convert(member, declared);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException unfit) {
             throw new RecordMappingException(
-                    "its member " + type.getName() + " does not fit " + typeName);
+                    "field " + type.getName() + " cannot be converted to " + typeName);
         }
     }
 

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A Parquet file of one row group, on the heap. It uses the layer below ParquetWriter, which loads
- * no class of Hadoop. One thread.
+ * Builds a Parquet file with one row group on the heap. It uses the layer below ParquetWriter so
+ * that no Hadoop class is loaded. Not thread-safe.
  */
 final class ParquetFile {
     private final ParquetProperties properties = ParquetProperties.builder().build();
@@ -51,7 +51,7 @@ final class ParquetFile {
      * Adds a row.
      *
      * @param row a value or null for each field; groups and repeated fields are lists
-     * @return about how many bytes it has before encoding
+     * @return the approximate size of the row in bytes before encoding
      */
     long add(List<?> row) {
         rowBytes = 0;
@@ -97,7 +97,7 @@ final class ParquetFile {
         }
     }
 
-    /** All bytes; called once, after at least one row. */
+    /** Returns the encoded file. Called once, after at least one row was added. */
     byte[] finish() throws IOException {
         var output = new HeapOutput();
         try (pages;

@@ -20,9 +20,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records as rows of Parquet: the user's columns or the whole value, then the record's own. */
+/**
+ * Writes records as Parquet rows: the configured columns or the whole value, followed by the
+ * record's metadata columns.
+ */
 final class ParquetFormat implements ObjectFormat {
-    /** The columns that every object ends with. */
+    /** The record metadata columns, which every object has. */
     static final MessageType RECORD =
             MessageTypeParser.parseMessageType(
                     """

@@ -20,11 +20,11 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * JSON as values of Parquet's physical types. Nothing is rounded; what does not fit is an
- * IllegalArgumentException, ArithmeticException or DateTimeException.
+ * Converts JSON values to Parquet's physical types without rounding. A value that cannot be
+ * converted causes an IllegalArgumentException, ArithmeticException or DateTimeException.
  */
 final class ParquetValues {
-    /** Parsing takes quadratic time. */
+    /** The maximum length of a quoted number, because parsing takes quadratic time. */
     private static final int MAX_NUMBER_LENGTH = 1_000;
 
     private ParquetValues() {}
@@ -113,7 +113,7 @@ final class ParquetValues {
         return micros(LocalDateTime.parse(withoutZone(member)).toInstant(ZoneOffset.UTC));
     }
 
-    /** Change capture appends a Z to dates and times that have no zone. */
+    /** Removes the Z that change data capture appends to dates and times without a zone. */
     private static String withoutZone(JsonNode member) {
         String text = member.asText();
         return text.endsWith("Z") ? text.substring(0, text.length() - 1) : text;
@@ -141,7 +141,7 @@ final class ParquetValues {
 
     private static void require(boolean fits) {
         if (!fits) {
-            throw new IllegalArgumentException("does not fit");
+            throw new IllegalArgumentException("the value cannot be converted to the column type");
         }
     }
 }

@@ -32,7 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 
-/** Records as the lines of an object, each ended by a line feed. One thread. */
+/** Encodes records as JSON or CSV lines, each ending with a line feed. Not thread-safe. */
 final class RecordLines implements ObjectFormat {
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -87,7 +87,7 @@ final class RecordLines implements ObjectFormat {
         };
     }
 
-    /** What an object begins with. */
+    /** Returns the CSV header row, or no bytes for other formats. */
     private byte[] head() throws IOException {
         if (!format.equals("csv")) {
             return new byte[0];
@@ -95,7 +95,7 @@ final class RecordLines implements ObjectFormat {
         return csv.writer(CsvSchema.emptySchema()).writeValueAsBytes(columns);
     }
 
-    /** The line of a record. */
+    /** Returns the line for a record. */
     private byte[] line(SinkRecord record) throws RecordMappingException, IOException {
         line.reset();
         try {
@@ -121,7 +121,7 @@ final class RecordLines implements ObjectFormat {
         try (JsonParser parser = StrictUtf8.parser(JSON, value)) {
             JsonToken first = parser.nextToken();
             if (first == null) {
-                throw new RecordMappingException("its value is empty, which is no JSON");
+                throw new RecordMappingException("the value is empty, which is not valid JSON");
             }
             do {
                 if (parser.currentToken().isNumeric()) {
@@ -131,7 +131,7 @@ final class RecordLines implements ObjectFormat {
                 }
             } while (!parser.getParsingContext().inRoot() && parser.nextToken() != null);
             if (parser.nextToken() != null) {
-                throw new RecordMappingException("its value goes on behind its end");
+                throw new RecordMappingException("the value has extra content after the end of the JSON");
             }
         }
     }
@@ -171,7 +171,7 @@ final class RecordLines implements ObjectFormat {
         line.write('\n');
     }
 
-    /** Text, or under NAMEBase64 what is none. */
+    /** Writes the bytes as a string if they are valid UTF-8, else as Base64 under NAMEBase64. */
     private static void bytes(JsonGenerator to, String name, byte @Nullable [] bytes)
             throws IOException {
         if (bytes == null) {

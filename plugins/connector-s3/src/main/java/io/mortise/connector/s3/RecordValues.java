@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 
-/** The values of records, for formats that need one. */
+/** Reads record values for the formats that require a value. */
 final class RecordValues {
     private static final ObjectReader READER =
             JsonMapper.builder()
@@ -35,13 +35,13 @@ final class RecordValues {
         byte[] value = record.value();
         if (value == null) {
             throw new RecordMappingException(
-                    "it has no value (a tombstone), which needs object.format envelope, or parquet"
-                            + " without columns");
+                    "the record has no value (a tombstone), which needs object.format"
+                            + " envelope, or parquet without columns");
         }
         return value;
     }
 
-    /** A JSON object whose numbers keep their digits. */
+    /** Parses a record's value as a JSON object, without losing digits of numbers. */
     static JsonNode object(SinkRecord record) throws RecordMappingException {
         JsonNode value;
         try (var parser =
@@ -55,19 +55,20 @@ final class RecordValues {
 
     static JsonNode requireObject(@Nullable JsonNode value) throws RecordMappingException {
         if (value == null || !value.isObject()) {
-            throw new RecordMappingException("its value is no JSON object, so it has no members");
+            throw new RecordMappingException("the value is not a JSON object");
         }
         return value;
     }
 
     /**
-     * Binary values may fail as UTF-32, and huge exponents as numbers, without being parse errors.
+     * Creates the rejection for an unparsable value. The cause need not be a JSON parse error:
+     * binary values may fail as UTF-32, and huge exponents as numbers.
      */
     static RecordMappingException noJson(Exception failure) {
         String why =
                 failure instanceof JsonProcessingException parsing
                         ? parsing.getOriginalMessage()
                         : failure.getMessage();
-        return new RecordMappingException("its value is no JSON: " + why);
+        return new RecordMappingException("the value is not valid JSON: " + why);
     }
 }

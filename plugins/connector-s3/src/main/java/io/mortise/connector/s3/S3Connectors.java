@@ -7,7 +7,7 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** What this plugin offers. */
+/** Provides the S3 sink. */
 public final class S3Connectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {

@@ -16,7 +16,10 @@ import software.amazon.awssdk.services.s3.S3Client;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers the records of each partition into objects, whose names make a repeat harmless. */
+/**
+ * A sink connector that collects the records of each partition into S3 objects. Object names are
+ * deterministic, which makes repeated writes idempotent.
+ */
 final class S3Sink implements SinkConnector {
     private static final String CONNECTION = "Connection";
     private static final String OBJECTS = "Objects";
@@ -37,19 +40,20 @@ final class S3Sink implements SinkConnector {
                 Setting.text("bucket", "An existing bucket.").need().in(CONNECTION),
                 Setting.text(
                                 "endpoint",
-                                "http://HOST:PORT of another S3 than Amazon's, such as MinIO.")
+                                "http://HOST:PORT of an S3-compatible store such as MinIO.")
                         .in(CONNECTION),
-                Setting.text("region", "Of the bucket.").orElse("us-east-1").in(CONNECTION),
-                Setting.text("access.key.id", "Who writes.").need().in(CONNECTION),
-                Setting.text("secret.access.key", "The key's secret.")
+                Setting.text("region", "The region of the bucket.").orElse("us-east-1").in(CONNECTION),
+                Setting.text("access.key.id", "The access key ID.").need().in(CONNECTION),
+                Setting.text("secret.access.key", "The secret access key.")
                         .need()
                         .hidden()
                         .in(CONNECTION),
-                Setting.text("session.token", "Of temporary keys.").hidden().in(CONNECTION),
+                Setting.text("session.token", "The token of temporary credentials.").hidden().in(CONNECTION),
                 Setting.text(
                                 "addressing",
-                                "Where the bucket is named: in the path, in the host, or in the"
-                                        + " path if there is an endpoint.")
+                                "Whether the bucket name is sent in the path or the"
+                                        + " host name; auto uses the path if an endpoint is"
+                                        + " set.")
                         .oneOf("auto", "path", "host")
                         .orElse("auto")
                         .in(CONNECTION),
@@ -64,44 +68,47 @@ final class S3Sink implements SinkConnector {
                         .in(CONNECTION),
                 Setting.text(
                                 "object.name",
-                                "With ${topic}, ${partition} and ${offset} of the first record, and"
-                                        + " its time (UTC) as ${yyyy}, ${MM}, ${dd}, ${HH}; the"
-                                        + " ending is added.")
+                                "The name pattern: ${topic}, ${partition} and"
+                                        + " ${offset} of the first record, and its time (UTC)"
+                                        + " as ${yyyy}, ${MM}, ${dd}, ${HH}. The extension is"
+                                        + " appended.")
                         .orElse(ObjectName.DEFAULT)
                         .in(OBJECTS),
                 Setting.text(
                                 "object.format",
-                                "json: the value on a line; envelope: a line with topic, partition,"
-                                    + " offset, timestamp, key, headers and value; csv: the members"
-                                    + " that csv.columns names; parquet: typed columns.")
+                                "json: one value per line; envelope: a line with"
+                                        + " topic, partition, offset, timestamp, key, headers"
+                                        + " and value; csv: the fields listed in csv.columns;"
+                                        + " parquet: typed columns.")
                         .oneOf("json", "envelope", "csv", "parquet")
                         .orElse("json")
                         .in(OBJECTS),
-                Setting.list("csv.columns", "Members of the value, in this order.")
+                Setting.list("csv.columns", "The fields of the value, in column order.")
                         .onlyIf("object.format=csv")
                         .in(OBJECTS),
                 Setting.list(
                                 ParquetColumn.SETTING,
-                                "Members of the value as NAME:TYPE; default: the value as bytes.")
+                                "The fields of the value as NAME:TYPE; default: the"
+                                        + " value as bytes.")
                         .onlyIf("object.format=parquet")
                         .in(OBJECTS),
-                Setting.text("object.compression", "Of whole objects, or of Parquet's pages.")
+                Setting.text("object.compression", "The codec for whole objects or Parquet pages.")
                         .oneOf("none", "gzip", "snappy", "zstd")
                         .orElse("none")
                         .in(OBJECTS),
-                Setting.integer("object.max.records", "An object with so many is written.")
+                Setting.integer("object.max.records", "The record count at which an object is written.")
                         .between(1, 10_000_000)
                         .orElse("100000")
                         .in(OBJECTS),
                 Setting.integer(
                                 "object.max.bytes",
-                                "One with so many bytes, before compression, is written.")
+                                "The size before compression at which an object is written.")
                         .between(1, 64 << 20)
                         .orElse("16777216")
                         .in(OBJECTS),
                 Setting.integer(
                                 "object.max.age.ms",
-                                "One whose first record came so long ago is written.")
+                                "The time after its first record at which an object is written.")
                         .between(0, 86_400_000)
                         .orElse("60000")
                         .in(OBJECTS));
@@ -121,7 +128,7 @@ final class S3Sink implements SinkConnector {
         boolean csv = settings.text("object.format").equals("csv");
         if (csv && settings.list("csv.columns").isEmpty()) {
             faults.add(
-                    new SettingFault("csv.columns", "must name members when object.format is csv"));
+                    new SettingFault("csv.columns", "must list fields when object.format is csv"));
         }
         if (settings.text("object.format").equals("parquet")) {
             try {

@@ -32,10 +32,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gathers the records of each partition and writes them as an object named after the first. An
- * object is only written where there is none: whoever finds one there, left by a task that died
- * before its position was kept, goes on behind that one's last record, which the object's metadata
- * names.
+ * Buffers the records of each partition and writes them as an object named after the first record.
+ * Existing objects are never overwritten. If an earlier task wrote the object but failed before its
+ * position was stored, this task resumes at the next offset in the object's metadata.
  */
 final class S3SinkTask implements SinkTask {
     private static final String NEXT_OFFSET = "mortise-next-offset";
@@ -43,7 +42,7 @@ final class S3SinkTask implements SinkTask {
     private static final String FIRST_TIMESTAMP = "mortise-first-timestamp";
     private static final int PRECONDITION_FAILED = 412;
 
-    /** Of all objects that are being gathered: the greatest is written then, though not due. */
+    /** The limit for all buffered objects together. Above it, the largest is written early. */
     private static final long MAX_GATHERED_BYTES = 128 << 20;
 
     private final TaskContext context;
@@ -52,12 +51,15 @@ final class S3SinkTask implements SinkTask {
     private final Map<SinkPartition, ObjectBody> open = new HashMap<>();
     private final Map<SinkPartition, Long> safe = new HashMap<>();
 
-    /** The ends of objects that were found there and hold records that are still to come. */
+    /** The next offsets of existing objects that contain records this task has not received yet. */
     private final Map<SinkPartition, Long> writtenAhead = new HashMap<>();
 
     private @Nullable S3Client client;
 
-    /** Why it has to begin anew; thrown once {@link #flush} has answered where. */
+    /**
+     * The reason why the task must restart. Thrown after {@link #flush} has returned the positions
+     * to resume from.
+     */
     private @Nullable RetriableException end;
 
     private boolean answered;
@@ -107,7 +109,7 @@ final class S3SinkTask implements SinkTask {
                 }
             }
             if (full(object)) {
-                report(rejected, rejections); // whoever finds the object passes over them
+                report(rejected, rejections); // a task that finds the object skips these records
 
                 write(partition, object);
             }
@@ -121,7 +123,10 @@ final class S3SinkTask implements SinkTask {
         }
     }
 
-    /** Exactly once rests on names of objects that follow from the partition. */
+    /**
+     * Rejects rerouted records, because exactly-once delivery needs object names that are derived
+     * from the source partition.
+     */
     private void refuseRouted(List<SinkRecord> records) {
         if (context.transformed()) {
             Set<String> read = Set.copyOf(context.topics());
@@ -129,8 +134,8 @@ final class S3SinkTask implements SinkTask {
                     .anyMatch(it -> !it.origin().equals(it.topic()) && read.contains(it.topic()))) {
                 throw new RefusedException(
                         Reason.INVALID_CONFIG,
-                        "a transform changes the topic, which objects cannot follow: remove it, and"
-                                + " set object.name");
+                        "a transform changes the topic, which the S3 sink does not"
+                                + " support: remove it, and set object.name");
             }
         }
     }
@@ -142,7 +147,10 @@ final class S3SinkTask implements SinkTask {
         }
     }
 
-    /** The position never lies inside an object: the next one would begin there, and overlap. */
+    /**
+     * Returns true if an existing object contains the record. The position advances only at the end
+     * of that object, because the next object would otherwise overlap it.
+     */
     private boolean isWritten(SinkPartition partition, SinkRecord record) {
         Long behind = writtenAhead.get(partition);
         if (behind == null) {
@@ -235,9 +243,9 @@ final class S3SinkTask implements SinkTask {
                 end =
                         new RetriableException(
                                 object.name()
-                                        + " was there already and ends before offset "
+                                        + " already exists and ends before offset "
                                         + behind
-                                        + ": goes on there",
+                                        + ": resuming from that offset",
                                 null);
             }
             safe.put(partition, behind);
@@ -247,7 +255,7 @@ final class S3SinkTask implements SinkTask {
         open.remove(partition);
     }
 
-    /** Where to go on: behind the object that is there. */
+    /** Uploads an object unless it exists, and returns the next offset of the stored object. */
     private long store(ObjectBody object) throws IOException, RetriableException {
         S3Client to = Objects.requireNonNull(client, "put before start");
         String bucket = settings.text("bucket");
@@ -297,20 +305,20 @@ final class S3SinkTask implements SinkTask {
                         Reason.RESOURCE_EXISTS,
                         "object "
                                 + name
-                                + " is there already and not this connector's: give object.name a"
-                                + " beginning of its own");
+                                + " already exists and is not this connector's: give"
+                                        + " object.name a unique prefix");
             }
             if (!Long.toString(object.firstMillis()).equals(found.get(FIRST_TIMESTAMP))) {
                 throw new RefusedException(
                         Reason.RESOURCE_EXISTS,
                         "object "
                                 + name
-                                + " holds other records, as after a topic was made anew: give"
-                                + " object.name another beginning");
+                                + " holds other records, for example because the topic"
+                                        + " was recreated: give object.name another prefix");
             }
             return Long.parseLong(next);
         } catch (SdkException failure) {
-            throw Clients.translated("cannot look at " + name, failure);
+            throw Clients.translated("cannot read the metadata of " + name, failure);
         }
     }
 

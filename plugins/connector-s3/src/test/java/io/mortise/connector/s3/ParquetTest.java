@@ -125,7 +125,7 @@ class ParquetTest {
     void nothingIsRoundedOrGuessed(String type, String member) {
         assertThatThrownBy(
                         () -> begin("x:" + type, "none").add(record(0, "{\"x\":" + member + "}")))
-                .hasMessage("its member x does not fit " + type);
+                .hasMessage("field x cannot be converted to " + type);
     }
 
     @ParameterizedTest

@@ -18,11 +18,11 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.List;
 
-/** Reads one value; what it says about lengths is believed only as far as there are bytes. */
+/** Decodes one Avro value to JSON. Encoded lengths are checked against the remaining input. */
 final class AvroDecoder {
     private static final int DEEPEST = 500;
 
-    /** Items that need no bytes: more of them than this are damage. */
+    /** The maximum number of items that occupy no bytes. More are treated as corrupt input. */
     private static final int MAX_EMPTY_ITEMS = 10_000;
 
     private final ByteBuffer in;
@@ -37,9 +37,9 @@ final class AvroDecoder {
     }
 
     /**
-     * The value, which must take all bytes.
+     * Decodes a value that must span the whole input.
      *
-     * @throws IllegalArgumentException it is something else
+     * @throws IllegalArgumentException if the input does not match the schema
      */
     JsonNode all(Schema schema) {
         JsonNode value = read(schema);
@@ -81,7 +81,7 @@ final class AvroDecoder {
                 : decimal;
     }
 
-    /** JSON has no numbers for what is none: then it is a text. */
+    /** Converts a float. NaN and infinities become strings, because JSON has no such numbers. */
     private static JsonNode decimal(float number) {
         return Float.isFinite(number)
                 ? FormatJson.NODES.numberNode(number)
@@ -98,7 +98,7 @@ final class AvroDecoder {
         long index = number();
         if (index < 0 || index >= choices.size()) {
             throw new IllegalArgumentException(
-                    "it chooses number " + index + " of " + choices.size());
+                    "enum or union index " + index + " is invalid for size " + choices.size());
         }
         return choices.get((int) index);
     }

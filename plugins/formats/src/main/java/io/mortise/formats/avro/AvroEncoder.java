@@ -23,15 +23,17 @@ import java.util.Base64;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** Writes JSON as a schema asks for it; what it cannot hold without loss is refused. */
+/** Encodes JSON as Avro, and rejects values that the schema cannot represent without loss. */
 final class AvroEncoder {
     private static final int SHOWN = 40;
 
     private final IdentityHashMap<Schema.Field, byte[]> defaults = new IdentityHashMap<>();
 
     /**
-     * @param path of the value, for messages; empty at the top
-     * @throws IllegalArgumentException it does not fit
+     * Encodes a value.
+     *
+     * @param path the location of the value, for error messages; empty for the root
+     * @throws IllegalArgumentException if the value does not match the schema
      */
     void write(Schema schema, JsonNode value, String path, ByteArrayOutputStream out) {
         switch (schema.getType()) {
@@ -57,7 +59,7 @@ final class AvroEncoder {
                 out.writeBytes(little(Double.BYTES).putDouble(0, number).array());
             }
             case STRING -> {
-                require(value.isTextual(), path, value, "a text");
+                require(value.isTextual(), path, value, "a string");
                 text(value.textValue(), path, out);
             }
             case BYTES -> sized(binary(schema, value, path), out);
@@ -105,7 +107,7 @@ final class AvroEncoder {
         return path.isEmpty() ? field : path + "." + field;
     }
 
-    /** The first of its types that can hold the value. */
+    /** Encodes a value with the first branch of the union that accepts it. */
     private void union(Schema schema, JsonNode value, String path, ByteArrayOutputStream out) {
         IllegalArgumentException first = null;
         for (int i = 0; i < schema.getTypes().size(); i++) {
@@ -131,7 +133,7 @@ final class AvroEncoder {
                 throw new IllegalArgumentException(
                         "the schema has no field "
                                 + below(path, entry)
-                                + "; the transform ReplaceField can leave it out");
+                                + "; remove it with the ReplaceField transform");
             }
         }
         for (Schema.Field field : schema.getFields()) {
@@ -158,7 +160,7 @@ final class AvroEncoder {
                     .write(data.getDefaultValue(field), encoder);
             encoder.flush();
         } catch (IOException e) {
-            throw new IllegalStateException("memory cannot be written", e);
+            throw new IllegalStateException("cannot encode the default value of a field", e);
         }
         return out.toByteArray();
     }
@@ -169,16 +171,16 @@ final class AvroEncoder {
             return number;
         }
         try {
-            require(value.isTextual(), path, value, "a text in base64");
+            require(value.isTextual(), path, value, "a base64 string");
             return Base64.getDecoder().decode(value.textValue());
         } catch (IllegalArgumentException e) {
-            throw unfit(path, value, "a text in base64");
+            throw unfit(path, value, "a base64 string");
         }
     }
 
     private static double decimal(JsonNode value, String path) {
         if (value.isTextual()) {
-            return switch (value.textValue()) { // as they are read
+            return switch (value.textValue()) { // the strings that the decoder produces
                 case "NaN" -> Double.NaN;
                 case "Infinity" -> Double.POSITIVE_INFINITY;
                 case "-Infinity" -> Double.NEGATIVE_INFINITY;

@@ -24,7 +24,7 @@ public final class AvroFormat implements RecordFormat {
 
     @Override
     public String description() {
-        return "Avro's binary encoding, by a schema.";
+        return "Avro's binary encoding, defined by a schema.";
     }
 
     @Override
@@ -32,7 +32,7 @@ public final class AvroFormat implements RecordFormat {
         return List.of(
                 Setting.text(
                                 "schema",
-                                "the schema as JSON; ${file:order.avsc} takes it from a file")
+                                "the schema as JSON; ${file:order.avsc} reads it from a file")
                         .need(),
                 RegistryPrefix.setting());
     }
@@ -43,7 +43,7 @@ public final class AvroFormat implements RecordFormat {
         try {
             schema = new Schema.Parser().parse(settings.text("schema"));
         } catch (AvroRuntimeException e) {
-            throw new IllegalArgumentException("schema is no Avro schema: " + e.getMessage(), e);
+            throw new IllegalArgumentException("schema is not a valid Avro schema: " + e.getMessage(), e);
         }
         RegistryPrefix prefix = RegistryPrefix.of(settings);
         var encoder = new AvroEncoder();
@@ -55,7 +55,7 @@ public final class AvroFormat implements RecordFormat {
                     return FormatJson.write(new AvroDecoder(value).all(schema));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException(
-                            "it is not of the Avro schema: " + e.getMessage() + prefix.hint(bytes),
+                            "the value does not match the Avro schema: " + e.getMessage() + prefix.hint(bytes),
                             e);
                 }
             }

@@ -22,7 +22,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 
-/** Avro's logical types: exact numbers, and dates and times as ISO 8601 writes them. */
+/** Converts Avro's logical types: decimals as exact numbers, dates and times as ISO 8601 text. */
 final class LogicalTypes {
     private static final long NANOS = 1_000_000_000;
 
@@ -33,7 +33,7 @@ final class LogicalTypes {
         return type == null ? "" : type.getName();
     }
 
-    /** How many of what a time counts are a second; 0 if the schema says no time. */
+    /** Returns the units per second of a logical type, or 0 if it is not a time or timestamp. */
     private static long perSecond(String name) {
         if (name.endsWith("-millis")) {
             return 1_000;
@@ -66,7 +66,7 @@ final class LogicalTypes {
                         : instant.toString());
     }
 
-    /** A number as it is, or a date or time as text. */
+    /** Converts a whole number, or a date or time string, to its Avro int or long value. */
     static long toNumber(Schema schema, JsonNode value, String path) {
         if (value.isNumber()) {
             if (value.canConvertToLong()
@@ -95,7 +95,7 @@ final class LogicalTypes {
                 return exact(instant.getEpochSecond(), instant.getNano(), perSecond, path, value);
             }
         } catch (DateTimeException e) {
-            throw AvroEncoder.unfit(path, value, "a " + name + " as ISO 8601 writes it");
+            throw AvroEncoder.unfit(path, value, "a " + name + " in ISO 8601 format");
         }
         throw AvroEncoder.unfit(path, value, "a whole number");
     }
@@ -109,7 +109,7 @@ final class LogicalTypes {
         return Math.addExact(Math.multiplyExact(seconds, perSecond), nanos / (NANOS / perSecond));
     }
 
-    /** Null if the schema says no number. */
+    /** Decodes a decimal, or returns null if the schema is not a decimal. */
     static @Nullable JsonNode fromBytes(Schema schema, byte[] bytes) {
         if (schema.getLogicalType() instanceof Decimal decimal) {
             if (bytes.length == 0) {
@@ -121,7 +121,7 @@ final class LogicalTypes {
         return null;
     }
 
-    /** Null if the schema says no number. */
+    /** Encodes a decimal, or returns null if the schema is not a decimal. */
     static byte @Nullable [] toBytes(Schema schema, JsonNode value, String path) {
         if (!(schema.getLogicalType() instanceof Decimal decimal)) {
             return null;

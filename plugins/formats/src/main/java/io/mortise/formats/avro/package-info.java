@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Avro by one schema. The library reads schemas; values are read and written here. */
+/** The Avro record format. The Avro library parses schemas; this package converts the values. */
 @NullMarked
 package io.mortise.formats.avro;
 

@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which message of its file a value is, as Confluent's clients write it behind the number of a
- * schema: its place among its neighbours, from the outermost in; one zero for the file's first.
+ * The message indexes that Confluent's clients write after the schema ID to identify a message type
+ * within its file. They list the index of the type at each nesting level, outermost first. A single
+ * zero stands for the first type in the file.
  */
 final class MessageIndexes {
     private MessageIndexes() {}
@@ -40,12 +41,12 @@ final class MessageIndexes {
         out.write(rest);
     }
 
-    /** Moves behind them. */
+    /** Consumes the indexes from the buffer, and throws if they identify another type. */
     static void check(Descriptor type, ByteBuffer in) {
         for (byte expected : of(type)) {
             if (!in.hasRemaining() || in.get() != expected) {
                 throw new IllegalArgumentException(
-                        "it is another message of the schema than " + type.getFullName());
+                        "the value has a message type other than " + type.getFullName());
             }
         }
     }

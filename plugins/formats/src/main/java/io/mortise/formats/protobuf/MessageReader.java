@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Messages as JSON, with the names that the .proto file has and all numbers as numbers. Fields that
- * know whether they are set are there only then; all others always.
+ * Converts Protobuf messages to JSON, with the field names of the .proto file and all numbers as
+ * JSON numbers. Fields that track presence are written only if set; all others are always written.
  */
 final class MessageReader {
     private MessageReader() {}
@@ -74,7 +74,7 @@ final class MessageReader {
             case Long number -> FormatJson.NODES.numberNode(number);
             case Boolean flag -> FormatJson.NODES.booleanNode(flag);
             case String text -> FormatJson.NODES.textNode(text);
-            case EnumValueDescriptor symbol -> // a later one has no name here
+            case EnumValueDescriptor symbol -> // a value from a newer schema has no name
                     symbol.getIndex() < 0
                             ? FormatJson.NODES.numberNode(symbol.getNumber())
                             : FormatJson.NODES.textNode(symbol.getName());

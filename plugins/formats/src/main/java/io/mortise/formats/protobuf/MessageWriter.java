@@ -21,14 +21,16 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 
-/** JSON as messages; what they cannot hold without loss is refused. */
+/** Converts JSON to Protobuf messages, and rejects values that cannot be converted without loss. */
 final class MessageWriter {
     private static final int SHOWN = 40;
 
     private MessageWriter() {}
 
     /**
-     * @param path of the value, for messages; empty at the top
+     * Converts a JSON value to a message of the given type.
+     *
+     * @param path the location of the value, for error messages; empty for the root
      */
     static Message write(Descriptor type, JsonNode json, String path) {
         Message known = WellKnownTypes.write(type, json, path);
@@ -48,7 +50,7 @@ final class MessageWriter {
                         type.getFullName()
                                 + " has no field "
                                 + name
-                                + "; the transform ReplaceField can leave it out");
+                                + "; remove it with the ReplaceField transform");
             }
             if (!entry.getValue().isNull() || WellKnownTypes.takesNull(field)) {
                 String other =
@@ -67,7 +69,7 @@ final class MessageWriter {
         return message.build();
     }
 
-    /** By the name in the .proto file, or by the one that Protobuf's own JSON has for it. */
+    /** Finds a field by its name in the .proto file or its JSON name. Returns null if unknown. */
     private static @Nullable FieldDescriptor find(Descriptor type, String name) {
         for (FieldDescriptor field : type.getFields()) {
             if (field.getName().equals(name) || field.getJsonName().equals(name)) {
@@ -133,7 +135,7 @@ final class MessageWriter {
             }
             case STRING -> {
                 if (!json.isTextual()) {
-                    throw unfit(path, json, "a text");
+                    throw unfit(path, json, "a string");
                 }
                 if (!FormatJson.isUnicode(json.textValue())) {
                     throw unfit(path, json, "valid Unicode");
@@ -157,7 +159,7 @@ final class MessageWriter {
                 }
             }
         } catch (ArithmeticException | NumberFormatException e) {
-            // told below
+            // Reported below.
         }
         throw unfit(
                 path,
@@ -188,9 +190,9 @@ final class MessageWriter {
                 return ByteString.copyFrom(Base64.getDecoder().decode(json.textValue()));
             }
         } catch (IllegalArgumentException e) {
-            // told below
+            // Reported below.
         }
-        throw unfit(path, json, "a text in base64");
+        throw unfit(path, json, "a base64 string");
     }
 
     private static EnumValueDescriptor symbol(FieldDescriptor field, JsonNode json, String path) {

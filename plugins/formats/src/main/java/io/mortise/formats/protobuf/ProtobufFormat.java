@@ -33,7 +33,7 @@ public final class ProtobufFormat implements RecordFormat {
 
     @Override
     public String description() {
-        return "Protobuf, by a descriptor set.";
+        return "Protobuf, defined by a descriptor set.";
     }
 
     @Override
@@ -41,10 +41,11 @@ public final class ProtobufFormat implements RecordFormat {
         return List.of(
                 Setting.text(
                                 "descriptors",
-                                "what protoc --include_imports --descriptor_set_out writes, in"
-                                        + " base64; ${file:orders.b64} takes it from a file")
+                                "the output of protoc --include_imports"
+                                        + " --descriptor_set_out, in base64; ${file:orders.b64}"
+                                        + " reads it from a file")
                         .need(),
-                Setting.text("message", "type of the records, with its package").need(),
+                Setting.text("message", "fully qualified name of the message type").need(),
                 Setting.text(
                                 "unknown.fields",
                                 "what a sink does with fields that the descriptors lack")
@@ -75,7 +76,7 @@ public final class ProtobufFormat implements RecordFormat {
                     return FormatJson.write(MessageReader.read(parsed));
                 } catch (InvalidProtocolBufferException e) {
                     throw new IllegalArgumentException(
-                            "it is no "
+                            "the value is not a valid "
                                     + type.getFullName()
                                     + ": "
                                     + e.getMessage()
@@ -104,7 +105,7 @@ public final class ProtobufFormat implements RecordFormat {
                     .getFileList()
                     .forEach(file -> files.put(file.getName(), file));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("descriptors is no descriptor set in base64", e);
+            throw new IllegalArgumentException("descriptors is not a descriptor set in base64", e);
         }
         Map<String, FileDescriptor> linked = new HashMap<>();
         StringBuilder known = new StringBuilder();
@@ -117,7 +118,7 @@ public final class ProtobufFormat implements RecordFormat {
             file.getMessageTypes().forEach(it -> known.append(' ').append(it.getFullName()));
         }
         throw new IllegalArgumentException(
-                "there is no message " + message + "; there are" + known);
+                "there is no message " + message + "; the available messages are" + known);
     }
 
     private static @Nullable Descriptor find(List<Descriptor> types, String message) {
@@ -144,7 +145,7 @@ public final class ProtobufFormat implements RecordFormat {
         FileDescriptorProto file = files.get(name);
         if (file == null) {
             throw new IllegalArgumentException(
-                    "descriptors lacks " + name + ": write it with --include_imports");
+                    "descriptors lacks " + name + ": generate it with --include_imports");
         }
         FileDescriptor[] imports =
                 file.getDependencyList().stream()
@@ -158,7 +159,7 @@ public final class ProtobufFormat implements RecordFormat {
             linked.put(name, made);
             return made;
         } catch (DescriptorValidationException e) {
-            throw new IllegalArgumentException("descriptors is damaged: " + e.getMessage(), e);
+            throw new IllegalArgumentException("descriptors is invalid: " + e.getMessage(), e);
         }
     }
 }

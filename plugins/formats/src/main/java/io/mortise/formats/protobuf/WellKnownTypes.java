@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 
 /**
- * Protobuf's own types that JSON writes otherwise than other messages: times as text, wrappers as
- * what they wrap, and values of any JSON.
+ * Converts the Protobuf well-known types that have a special JSON form: timestamps are strings,
+ * wrappers are the wrapped value, and Struct, ListValue and Value are arbitrary JSON.
  */
 final class WellKnownTypes {
     private static final String PACKAGE = "google.protobuf.";
@@ -42,7 +42,7 @@ final class WellKnownTypes {
         return type.findFieldByNumber(number);
     }
 
-    /** Null if it is a message like any other. */
+    /** Converts a message to JSON, or returns null if its type has no special JSON form. */
     static @Nullable JsonNode read(Message message) {
         Descriptor type = message.getDescriptorForType();
         String name = nameOf(type);
@@ -53,7 +53,7 @@ final class WellKnownTypes {
                         Instant.ofEpochSecond(seconds, (Integer) message.getField(field(type, 2)))
                                 .toString());
             } catch (DateTimeException e) {
-                throw new IllegalArgumentException("it has a time that there is not", e);
+                throw new IllegalArgumentException("a timestamp is out of range", e);
             }
         }
         if (isWrapper(name)) {
@@ -74,13 +74,13 @@ final class WellKnownTypes {
         };
     }
 
-    /** Whether null in JSON is a value of the field, and does not say that there is none. */
+    /** Returns true if JSON null is a value of the field, rather than meaning that it is unset. */
     static boolean takesNull(FieldDescriptor field) {
         return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
                 && nameOf(field.getMessageType()).equals("Value");
     }
 
-    /** Null if it is a message like any other. */
+    /** Converts JSON to a message, or returns null if the type has no special JSON form. */
     static @Nullable Message write(Descriptor type, JsonNode json, String path) {
         String name = nameOf(type);
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
@@ -91,7 +91,7 @@ final class WellKnownTypes {
                         .setField(field(type, 2), instant.getNano())
                         .build();
             } catch (DateTimeException e) {
-                throw MessageWriter.unfit(path, json, "a time as ISO 8601 writes it");
+                throw MessageWriter.unfit(path, json, "a time in ISO 8601 format");
             }
         }
         if (isWrapper(name)) {

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Protobuf by a descriptor set. */
+/** The Protobuf record format, configured with a descriptor set. */
 @NullMarked
 package io.mortise.formats.protobuf;
 

@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** JSON that a schema allows: everything else does not fit. */
+/** A record format that validates JSON against a JSON Schema and rejects invalid values. */
 public final class JsonSchemaFormat implements RecordFormat {
     private static final int SHOWN = 3;
 
@@ -32,13 +32,13 @@ public final class JsonSchemaFormat implements RecordFormat {
 
     @Override
     public String description() {
-        return "JSON that is checked by a JSON Schema.";
+        return "JSON, validated against a JSON Schema.";
     }
 
     @Override
     public List<Setting> settings() {
         return List.of(
-                Setting.text("schema", "the schema; ${file:order.json} takes it from a file")
+                Setting.text("schema", "the schema; ${file:order.json} reads it from a file")
                         .need(),
                 RegistryPrefix.setting());
     }
@@ -72,7 +72,7 @@ public final class JsonSchemaFormat implements RecordFormat {
         };
     }
 
-    /** What a schema refers to must be in it: nothing is fetched. */
+    /** Parses a schema, which must be self-contained: external references are not fetched. */
     private static Schema parse(String text) {
         try {
             Schema parsed =
@@ -83,7 +83,7 @@ public final class JsonSchemaFormat implements RecordFormat {
             parsed.initializeValidators();
             return parsed;
         } catch (SchemaException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("schema is no JSON Schema: " + e.getMessage(), e);
+            throw new IllegalArgumentException("schema is not a valid JSON Schema: " + e.getMessage(), e);
         }
     }
 
@@ -91,7 +91,7 @@ public final class JsonSchemaFormat implements RecordFormat {
         var faults = schema.validate(FormatJson.read(json));
         if (!faults.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the schema does not allow it: "
+                    "the value does not match the schema: "
                             + faults.stream()
                                     .limit(SHOWN)
                                     .map(JsonSchemaFormat::text)
@@ -99,7 +99,7 @@ public final class JsonSchemaFormat implements RecordFormat {
         }
     }
 
-    /** With the place that it is about. */
+    /** Describes a validation error, including its location in the value. */
     private static String text(Error fault) {
         return fault.toString();
     }

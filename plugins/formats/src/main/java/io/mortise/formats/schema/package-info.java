@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** JSON that a JSON Schema allows. */
+/** The JSON Schema record format. */
 @NullMarked
 package io.mortise.formats.schema;
 

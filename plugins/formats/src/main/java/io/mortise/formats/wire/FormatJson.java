@@ -18,9 +18,9 @@ import io.mortise.mapping.StrictUtf8;
 import java.io.IOException;
 import java.math.BigDecimal;
 
-/** JSON whose numbers keep all their digits. */
+/** Reads and writes JSON without losing digits of numbers. */
 public final class FormatJson {
-    /** Of a number, written or by its exponent: arithmetic on far longer ones takes minutes. */
+    /** The maximum length and scale of a number. Arithmetic on far larger ones takes minutes. */
     private static final int MAX_DIGITS = 1_000;
 
     public static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -36,13 +36,15 @@ public final class FormatJson {
 
     private FormatJson() {}
 
-    /** Without what the library says of its own objects. */
+    /** Returns a parser's error message without the details of its internal objects. */
     private static String words(JsonProcessingException e) {
         return e.getOriginalMessage().replaceFirst("(?s) \\(start marker.*", "");
     }
 
     /**
-     * @throws IllegalArgumentException it is no JSON
+     * Parses one JSON value. Empty input yields a missing node.
+     *
+     * @throws IllegalArgumentException if the bytes are not valid JSON
      */
     public static JsonNode read(byte[] bytes) {
         try (JsonParser parser =
@@ -50,9 +52,9 @@ public final class FormatJson {
             JsonNode value = MAPPER.readTree(parser);
             return value == null ? NODES.missingNode() : value;
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("it is no JSON: " + words(e), e);
+            throw new IllegalArgumentException("the value is not valid JSON: " + words(e), e);
         } catch (IOException e) {
-            throw new IllegalArgumentException("it is no JSON", e);
+            throw new IllegalArgumentException("the value is not valid JSON", e);
         }
     }
 
@@ -60,14 +62,14 @@ public final class FormatJson {
         try {
             return MAPPER.writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("JSON that cannot be written", e);
+            throw new IllegalStateException("cannot serialize the value as JSON", e);
         }
     }
 
     /**
-     * A number, or text that is one.
+     * Returns the value of a JSON number or a numeric string.
      *
-     * @throws NumberFormatException it is none, or has too many digits
+     * @throws NumberFormatException if the value is not a number, or has too many digits
      */
     public static BigDecimal decimal(JsonNode value) {
         if (value.isNumber() || value.asText().length() <= MAX_DIGITS) {

@@ -8,9 +8,9 @@ import io.mortise.spi.connector.Settings;
 import java.nio.ByteBuffer;
 
 /**
- * What clients of Confluent's schema registry write before a value: a zero and the number of its
- * schema, four bytes. There is no registry here; the setting {@code schema.id} says that all
- * records have the schema that is configured, under this number.
+ * The prefix that clients of Confluent's schema registry write before a value: a zero byte and a
+ * four-byte schema ID. No registry is contacted. The setting {@code schema.id} declares that all
+ * records have the configured schema under that ID.
  */
 public final class RegistryPrefix {
     private static final int SIZE = 5;
@@ -22,12 +22,12 @@ public final class RegistryPrefix {
         this.id = id;
     }
 
-    /** What people write about it. */
+    /** Returns the declaration of the {@code schema.id} setting. */
     public static Setting setting() {
         return Setting.integer(
                         SETTING,
-                        "number of the schema in a Confluent schema registry: records begin with"
-                                + " it")
+                        "ID of the schema in a Confluent schema registry; records are"
+                                + " prefixed with it")
                 .between(0, Integer.MAX_VALUE);
     }
 
@@ -35,15 +35,15 @@ public final class RegistryPrefix {
         return new RegistryPrefix(settings.has(SETTING) ? settings.integer(SETTING) : -1);
     }
 
-    /** Whether records have one. */
+    /** Returns true if records have the prefix. */
     public boolean expected() {
         return id >= 0;
     }
 
     /**
-     * The value behind the prefix, or all if there is to be none.
+     * Returns the bytes after the prefix, or all bytes if no prefix is expected.
      *
-     * @throws IllegalArgumentException the prefix is missing, or names another schema
+     * @throws IllegalArgumentException if the prefix is missing or has another schema ID
      */
     public ByteBuffer behind(byte[] bytes) {
         if (!expected()) {
@@ -51,27 +51,27 @@ public final class RegistryPrefix {
         }
         if (bytes.length < SIZE || bytes[0] != 0) {
             throw new IllegalArgumentException(
-                    "it does not begin with the number of a schema, though schema.id is set");
+                    "the value does not begin with a schema ID, although schema.id is set");
         }
         int found = ByteBuffer.wrap(bytes).getInt(1);
         if (found != id) {
             throw new IllegalArgumentException(
-                    "it has schema " + found + " of the registry, and schema.id is " + id);
+                    "the value has schema ID " + found + ", but schema.id is " + id);
         }
         return ByteBuffer.wrap(bytes, SIZE, bytes.length - SIZE);
     }
 
-    /** Nothing, or the prefix. */
+    /** Returns the prefix, or an empty array if none is configured. */
     public byte[] bytes() {
         return expected() ? ByteBuffer.allocate(SIZE).putInt(1, (int) id).array() : new byte[0];
     }
 
-    /** To add to a message about bytes that cannot be read. */
+    /** Returns a hint for an error message if undecodable bytes seem to have a prefix, or "". */
     public String hint(byte[] bytes) {
         return !expected() && bytes.length > SIZE && bytes[0] == 0
-                ? "; it seems to begin with the number of a schema in a Confluent schema registry, "
+                ? "; the value seems to begin with the Confluent schema registry ID "
                         + ByteBuffer.wrap(bytes).getInt(1)
-                        + ": then set schema.id to it"
+                        + ": if so, set schema.id to it"
                 : "";
     }
 }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** What the formats share: JSON without loss, and the prefix of Confluent's schema registry. */
+/** Code that the formats share: lossless JSON, and the Confluent schema registry prefix. */
 @NullMarked
 package io.mortise.formats.wire;
 

@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines of fields, as RFC 4180 has them. */
+/** Formats and parses CSV rows (RFC 4180). */
 public final class Csv {
     private static final CsvFactory FACTORY = new CsvFactory();
 
@@ -25,7 +25,7 @@ public final class Csv {
         this.schema = CsvSchema.emptySchema().withColumnSeparator(separator);
     }
 
-    /** A text as a field: with quotes if it needs them, or is empty and not absent. */
+    /** Formats a field. It is quoted if necessary, or if empty, to distinguish it from null. */
     public String field(String text) {
         boolean plain =
                 !text.isEmpty()
@@ -33,19 +33,20 @@ public final class Csv {
         return plain ? text : '"' + text.replace("\"", "\"\"") + '"';
     }
 
-    /** Fields as they stand beside each other. */
+    /** Joins formatted fields with the separator. */
     public String line(List<String> fields) {
         return String.join(String.valueOf(separator), fields);
     }
 
     /**
-     * Whether a line ends inside of quotes. A quote in the middle of a plain field opens none.
+     * Returns true if a line ends inside quotes. A quote in the middle of an unquoted field is an
+     * ordinary character.
      *
-     * @param continued whether it begins inside of quotes
+     * @param continued whether the line begins inside quotes
      */
     public boolean isOpen(String line, boolean continued) {
         boolean open = continued;
-        boolean mayOpen = true; // at a field's start, or behind a closing quote, which it doubles
+        boolean mayOpen = true; // at the start of a field, or after a quote (doubled quote)
         for (int i = 0; i < line.length(); i++) {
             char c = line.charAt(i);
             if (c == '"' && (open || mayOpen)) {
@@ -75,7 +76,7 @@ public final class Csv {
             return fields;
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
-                    "it is not valid CSV (check csv.separator): " + e.getOriginalMessage(), e);
+                    "the row is not valid CSV (check csv.separator): " + e.getOriginalMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

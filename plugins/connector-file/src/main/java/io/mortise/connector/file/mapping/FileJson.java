@@ -14,7 +14,7 @@ import io.mortise.mapping.VerbatimJson;
 
 import java.io.IOException;
 
-/** JSON whose numbers keep all their digits. */
+/** Parses JSON without losing digits of numbers. */
 final class FileJson {
     static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -28,13 +28,15 @@ final class FileJson {
     private FileJson() {}
 
     /**
-     * @throws IllegalArgumentException it is no JSON
+     * Parses one JSON value.
+     *
+     * @throws IllegalArgumentException if the bytes are not valid JSON
      */
     static JsonNode read(byte[] bytes) {
         try {
             JsonNode json = MAPPER.readTree(bytes);
             if (json.isMissingNode()) {
-                throw new IllegalArgumentException("it is empty and no JSON");
+                throw new IllegalArgumentException("the value is empty, which is not valid JSON");
             }
             return json;
         } catch (IOException e) {
@@ -56,6 +58,6 @@ final class FileJson {
                 failure instanceof JsonProcessingException e
                         ? ": " + e.getOriginalMessage().replaceFirst("(?s) \\(start marker.*", "")
                         : "";
-        return new IllegalArgumentException("it is no JSON" + detail, failure);
+        return new IllegalArgumentException("the value is not valid JSON" + detail, failure);
     }
 }

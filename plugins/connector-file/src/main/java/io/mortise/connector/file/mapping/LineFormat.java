@@ -8,17 +8,17 @@ import io.mortise.spi.connector.Settings;
 
 import java.util.List;
 
-/** What lines hold. */
+/** The settings that define the format of lines. */
 public final class LineFormat {
     private LineFormat() {}
 
-    /** Of sink and source alike. */
+    /** Returns the format settings that the sink and the source share. */
     public static List<Setting> settings() {
         return List.of(
-                Setting.text("format", "json: a value of JSON in each line; text: as it is; csv")
+                Setting.text("format", "json: one JSON value per line; text: plain lines; csv")
                         .oneOf("json", "text", "csv")
                         .orElse("json"),
-                Setting.text("csv.separator", "between the fields of a line; tab for a tabulator")
+                Setting.text("csv.separator", "field separator: one character, or tab")
                         .onlyIf("format=csv")
                         .orElse(","),
                 Setting.flag("csv.header", "whether the first line of a file names the fields")
@@ -26,13 +26,13 @@ public final class LineFormat {
                         .orElse("true"));
     }
 
-    /** What {@link #settings} cannot say by themselves. */
+    /** Returns the errors that the declarations in {@link #settings} cannot detect. */
     public static List<SettingFault> faults(Settings settings) {
         String separator = settings.text("csv.separator");
         boolean single = separator.length() == 1 && "\"\r\n".indexOf(separator.charAt(0)) < 0;
         return separator.isEmpty() || separator.equals("tab") || single
                 ? List.of()
-                : List.of(new SettingFault("csv.separator", "is one character, or tab"));
+                : List.of(new SettingFault("csv.separator", "must be one character, or tab"));
     }
 
     /** The character between fields. */

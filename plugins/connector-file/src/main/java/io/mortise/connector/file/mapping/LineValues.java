@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Makes JSON of the lines of one file. */
+/** Converts the lines of one file to JSON values. */
 public final class LineValues {
     private static final String TITLE_HINT = "set csv.skip.rows if the file starts with a title";
 
@@ -41,7 +41,7 @@ public final class LineValues {
         header = format.equals("csv") && settings.flag("csv.header");
     }
 
-    /** Whether the first line says what the others hold. */
+    /** Returns true if the file has a header row with the column names. */
     public boolean hasHeader() {
         return header;
     }
@@ -67,7 +67,7 @@ public final class LineValues {
     public void header(String line) {
         if (line.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
-                    "it has zero bytes: set charset to UTF-16LE or UTF-16BE");
+                    "it contains zero bytes: set charset to UTF-16LE or UTF-16BE");
         }
         if (line.matches("sep=.")) {
             throw new IllegalArgumentException(
@@ -116,9 +116,9 @@ public final class LineValues {
     }
 
     /**
-     * Whether the line goes on behind its line break.
+     * Returns true if the row continues after this line's line break.
      *
-     * @param continued whether the one before it did
+     * @param continued whether this line continues the previous one
      */
     public boolean goesOn(String line, boolean continued) {
         return format.equals("csv") && csv.isOpen(line, continued);
@@ -127,7 +127,7 @@ public final class LineValues {
     /**
      * Returns the value of a line, or null if the line repeats the header.
      *
-     * @throws IllegalArgumentException it holds none; says why
+     * @throws IllegalArgumentException if the line is invalid in the configured format
      */
     public byte @Nullable [] value(String line) {
         return switch (format) {
@@ -142,22 +142,25 @@ public final class LineValues {
             }
             default -> {
                 byte[] value = line.getBytes(UTF_8);
-                FileJson.read(value); // nothing else is to come into a topic
+                FileJson.read(value); // only valid JSON may be written to the topic
                 yield value;
             }
         };
     }
 
-    /** Texts, for a file does not say what is a number. Without a header, columns are numbered. */
+    /**
+     * Converts a row to an object of strings, because CSV has no types. Without a header, the
+     * columns are numbered.
+     */
     private ObjectNode row(List<String> fields) {
         boolean tooLong = header && fields.size() > columns.size();
         if (tooLong || (fields.size() < columns.size() && !shortRows)) {
             throw new IllegalArgumentException(
-                    "it has %d fields, and the header %d; %s"
+                    "the row has %d fields, but the header has %d; %s"
                             .formatted(
                                     fields.size(),
                                     columns.size(),
-                                    tooLong ? TITLE_HINT : "csv.allow.short.rows accepts it"));
+                                    tooLong ? TITLE_HINT : "set csv.allow.short.rows to accept it"));
         }
         ObjectNode row = FileJson.NODES.objectNode();
         for (int i = 0; i < fields.size(); i++) {

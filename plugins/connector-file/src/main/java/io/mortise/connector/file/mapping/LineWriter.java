@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Makes lines of values; each ends with a line break and has no other. */
+/** Converts record values to output lines, each of which ends with a line break. */
 public final class LineWriter {
     private final String format;
     private final String ending;
@@ -36,12 +36,12 @@ public final class LineWriter {
                 };
     }
 
-    /** What names of files end with. */
+    /** Returns the file name extension. */
     public String ending() {
         return ending;
     }
 
-    /** What a file begins with; may be nothing. */
+    /** Returns the header of a new file, which may be empty. */
     public byte[] begin() {
         return header ? bytes(csv.line(columns.stream().map(csv::field).toList())) : new byte[0];
     }
@@ -51,10 +51,11 @@ public final class LineWriter {
     }
 
     /**
-     * The line of a value.
+     * Returns the line for a value.
      *
-     * @param value null for a tombstone, whose line says so
-     * @throws IllegalArgumentException it has none; says why
+     * @param value the value, or null for a tombstone, which is written as JSON null or an empty
+     *     row
+     * @throws IllegalArgumentException if the value cannot be written in the configured format
      */
     public byte[] line(byte @Nullable [] value) {
         if (format.equals("text")) {
@@ -64,7 +65,7 @@ public final class LineWriter {
         String line = format.equals("csv") ? row(json) : json.toString();
         if (hasSurrogate(line) && !UTF_8.newEncoder().canEncode(line)) {
             throw new IllegalArgumentException(
-                    "it has an unpaired surrogate, which UTF-8 cannot encode");
+                    "the value has an unpaired surrogate, which UTF-8 cannot encode");
         }
         return bytes(line);
     }
@@ -84,7 +85,7 @@ public final class LineWriter {
         }
         for (byte each : value) {
             if (each == '\n') {
-                throw new IllegalArgumentException("it has a line break, and a line has none");
+                throw new IllegalArgumentException("the value has a line break, which format text does not allow");
             }
         }
         byte[] line = Arrays.copyOf(value, value.length + 1);
@@ -95,7 +96,7 @@ public final class LineWriter {
     private String row(JsonNode json) {
         if (!json.isObject() && !json.isNull()) {
             throw new IllegalArgumentException(
-                    "it is no JSON object, which csv.columns are taken from");
+                    "the value is not a JSON object, which csv.columns requires");
         }
         List<String> fields = new ArrayList<>();
         for (String column : columns) {

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Lines and values of records: JSON, CSV, plain text. Pure. */
+/** Converts between lines (JSON, CSV or plain text) and record values. Performs no I/O. */
 @NullMarked
 package io.mortise.connector.file.mapping;
 

@@ -19,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Appends lines partition by partition, each with its position in one step. */
+/** Appends records to files, and commits each partition's lines together with its position. */
 public final class FileSinkTask implements SinkTask {
     private final TaskContext context;
     private final Path folder;
@@ -88,7 +88,7 @@ public final class FileSinkTask implements SinkTask {
                     .add(new Line(record.origin(), record.offset(), line));
         }
         if (!rejected.isEmpty()) {
-            rejections.add(rejected); // before their positions are written
+            rejections.add(rejected); // must precede the commit of their positions
         }
         try {
             for (Map.Entry<SinkPartition, List<Line>> each : lines.entrySet()) {
@@ -111,7 +111,7 @@ public final class FileSinkTask implements SinkTask {
 
     @Override
     public void stop() {
-        partitions.clear(); // nothing is open between two calls
+        partitions.clear(); // no file stays open between calls
     }
 
     @Override
@@ -120,10 +120,10 @@ public final class FileSinkTask implements SinkTask {
     }
 
     /**
-     * What a record is written as.
+     * The output line of a record.
      *
-     * @param topic whose record it is
-     * @param bytes none: it was rejected, and only its position counts
+     * @param topic the topic that the record originates from
+     * @param bytes the line; empty if the record was rejected and only advances the position
      */
     @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
     record Line(String topic, long offset, byte[] bytes) {}

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The files of one partition. Lines are forced to the disk first, then the position that counts
- * them: what lies behind it is written over.
+ * Writes the output files of one partition. Lines are forced to disk before the position that
+ * commits them. Bytes after the committed length are overwritten.
  */
 final class PartitionFiles {
     private final TaskContext context;
@@ -47,7 +47,7 @@ final class PartitionFiles {
         this.rollMillis = context.settings().integer("roll.ms");
     }
 
-    /** Changes the position while nobody else does. */
+    /** An update of the position, applied while the position file is locked. */
     private interface Change {
         Position apply(Position before) throws IOException;
     }
@@ -57,7 +57,7 @@ final class PartitionFiles {
             Position before = position.read();
             if (before.epoch() > context.epoch()) {
                 throw new RefusedException(
-                        Reason.FENCED_EPOCH, "a later task of the connector writes " + partition);
+                        Reason.FENCED_EPOCH, "a newer task of the connector has taken over " + partition);
             }
             position.write(change.apply(before));
         } catch (OverlappingFileLockException e) {
@@ -69,7 +69,7 @@ final class PartitionFiles {
         return position.read().next();
     }
 
-    /** From here on, earlier tasks are refused. */
+    /** Stores this task's epoch, which fences tasks with an earlier epoch. */
     void take() throws IOException {
         change(it -> new Position(context.epoch(), it.next(), it.files()));
     }
@@ -103,9 +103,10 @@ final class PartitionFiles {
     }
 
     /**
-     * Cuts off what a crash left behind the committed length, also of a file that grows no more.
+     * Truncates a file to its committed length, which removes bytes left by a crash. This is also
+     * needed for a file that is about to be rolled.
      *
-     * @return false if somebody has taken the file away or shortened it
+     * @return false if the file was removed or shortened externally
      */
     private boolean restore(OpenFile file) throws IOException {
         Path path = folder.resolve(file.name());
@@ -124,7 +125,7 @@ final class PartitionFiles {
         return file.length() >= rollBytes || rollMillis > 0 && age >= rollMillis;
     }
 
-    /** Named for its first record; + is in no name of a topic. */
+    /** Starts a file named after its first record. The separator + cannot occur in topic names. */
     private OpenFile begin(String topic, long first) {
         String from = topic.equals(partition.topic()) ? "" : "+" + partition.topic();
         return new OpenFile(

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How far one connector is with one partition, in a file that is replaced as a whole: {@code
- * .positions/CONNECTOR/TOPIC-PARTITION}.
+ * Stores a connector's position in one partition. The file, {@code
+ * .positions/CONNECTOR/TOPIC-PARTITION}, is replaced atomically.
  */
 final class PositionFile {
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -41,19 +41,19 @@ final class PositionFile {
     }
 
     /**
-     * What the file says.
+     * The content of a position file.
      *
-     * @param epoch of the last task that took the partition
-     * @param next offset behind all that is written
-     * @param files the one that grows, by the topic whose records are in it
+     * @param epoch the epoch of the last task that took over the partition
+     * @param next the offset after the last record that was written
+     * @param files the current output file for each topic that the records originate from
      */
     record Position(long epoch, long next, Map<String, OpenFile> files) {}
 
     /**
-     * A file that grows.
+     * An output file that lines are being appended to.
      *
-     * @param length what lies behind it was not committed
-     * @param since when it was begun, in ms since 1970
+     * @param length the committed length; any bytes after it are uncommitted
+     * @param since when the file was started, in milliseconds since the epoch
      */
     record OpenFile(String name, long length, long since) {}
 
@@ -77,7 +77,7 @@ final class PositionFile {
         Files.write(own, new byte[0]);
     }
 
-    /** All partitions that a connector has written. */
+    /** Returns all partitions for which a connector has a position file. */
     static List<SinkPartition> known(Path folder, String connector) throws IOException {
         List<SinkPartition> known = new ArrayList<>();
         Path positions = folder(folder, connector);
@@ -105,7 +105,7 @@ final class PositionFile {
                 : new Position(0, 0, Map.of());
     }
 
-    /** Is durable when it returns. */
+    /** Replaces the stored position. The new position is durable when this method returns. */
     void write(Position position) throws IOException {
         Path next = path.resolveSibling(path.getFileName() + ".next");
         try (FileChannel channel =
@@ -124,14 +124,14 @@ final class PositionFile {
         forceNames(path.getParent());
     }
 
-    /** Makes durable which files a directory has. */
+    /** Forces the entries of a directory to disk. */
     static void forceNames(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    /** Keeps others out, in this process and elsewhere, until it is closed. */
+    /** Locks the position against other tasks and processes until the channel is closed. */
     FileChannel lock() throws IOException {
         Files.createDirectories(path.getParent());
         FileChannel channel =

@@ -1,6 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Writes lines exactly once: an index beside the files says how long they really are. */
+/**
+ * The file sink task. It writes each line exactly once by storing the committed length of each
+ * output file in a position file.
+ */
 @NullMarked
 package io.mortise.connector.file.sink;
 

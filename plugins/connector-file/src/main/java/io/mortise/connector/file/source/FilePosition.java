@@ -11,14 +11,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /**
- * How far a file has been read.
+ * The read position in a file, with the information needed to recognize the file later.
  *
- * @param bytes behind the last line
- * @param file what the file system knows it by, whatever its name is: files that are rotated are
- *     renamed
- * @param checksum of the first bytes that were read, which tells it from a later file with the same
- *     inode; empty: not known
- * @param hash of all content that was read, which identifies a copy; null if unknown
+ * @param bytes the byte position after the last line that was read
+ * @param file the file system's key for the file, which survives renaming by log rotation
+ * @param checksum the checksum of the first bytes that were read, which distinguishes the file from
+ *     a later one with the same inode; empty if unknown
+ * @param hash the hash of all content that was read, which identifies a copy; null if unknown
  * @param modifiedMillis when the file was last modified; {@link Long#MAX_VALUE} if unknown
  */
 record FilePosition(
@@ -38,7 +37,7 @@ record FilePosition(
                 hashed ? Long.parseLong(content[2]) : Long.MAX_VALUE);
     }
 
-    /** As the broker keeps it. */
+    /** Returns this position as the string that the broker stores. */
     String offset() {
         return bytes
                 + " "
@@ -52,7 +51,7 @@ record FilePosition(
         return Files.exists(path) && fileAt(path).equals(file);
     }
 
-    /** Where the file is now; null if it is not in the folder. */
+    /** Returns the current path of the file, or null if it is not in the folder. */
     @Nullable Path find(Path folder) throws IOException {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
             for (Path each : all) {

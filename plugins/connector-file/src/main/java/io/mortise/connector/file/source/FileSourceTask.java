@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Brings the lines of all files that a path stands for, file by file. */
+/** Reads the lines of all files that match the configured path, one file after another. */
 public final class FileSourceTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(FileSourceTask.class);
     private static final int MAX_RECORDS = 2_000;
@@ -40,20 +40,20 @@ public final class FileSourceTask implements SourceTask {
     private final Rotation rotation;
     private final boolean tolerant;
 
-    /** How far the file is read that has or had a name. */
+    /** The read position by file name. The file may have been renamed since. */
     private final Map<String, FilePosition> places = new HashMap<>();
 
     private final Map<Path, TailedFile> open = new HashMap<>();
 
-    /** Lines that the last poll left out. */
+    /** The lines that the last poll skipped. */
     private final List<Skipped> skipped = new ArrayList<>();
 
     private long skippedBytes;
 
-    /** Places behind lines that were left out and that no record has followed, by file name. */
+    /** The positions after skipped lines that no record has reported yet, by file name. */
     private final Map<String, SourcePosition> untold = new HashMap<>();
 
-    /** What comes behind the records that were brought before it. */
+    /** A failure to throw once the records that precede it have been returned. */
     private @Nullable RefusedException failure;
 
     public FileSourceTask(TaskContext context, WatchedFiles watched) {
@@ -108,7 +108,7 @@ public final class FileSourceTask implements SourceTask {
     private List<SourceRecord> read() throws IOException {
         List<SourceRecord> records = new ArrayList<>();
         var paths = new TreeSet<>(watched.find());
-        paths.addAll(open.keySet()); // deleted ones are read to their end
+        paths.addAll(open.keySet()); // deleted files are read to their end
         long bytes = 0;
         for (Path path : paths) {
             TailedFile file = open.get(path);
@@ -138,7 +138,7 @@ public final class FileSourceTask implements SourceTask {
         return records;
     }
 
-    /** The next value that a file of this name has, also one that was renamed since. */
+    /** Returns the next value of the file that has or had this path, or null if there is none. */
     private byte @Nullable [] next(Path path) throws IOException {
         while (skipped.size() < MAX_RECORDS && skippedBytes < MAX_BYTES) {
             TailedFile file = open.get(path);
@@ -250,7 +250,7 @@ public final class FileSourceTask implements SourceTask {
             try {
                 file.close();
             } catch (IOException e) {
-                LOG.debug("Connector {}: a file does not close", context.connector(), e);
+                LOG.debug("Connector {}: cannot close a file", context.connector(), e);
             }
         }
         open.clear();

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Cuts a file into lines, and knows the byte behind each. */
+/** Splits a file into lines and tracks the byte position after each line. */
 final class LineReader implements AutoCloseable {
     private static final int CHUNK = 1 << 16;
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
@@ -26,14 +26,15 @@ final class LineReader implements AutoCloseable {
     private final int longest;
 
     /**
-     * Grows with the current line and is released at the end of the file, as many files stay open.
+     * The read buffer. It grows with the current line, and is released at the end of the file
+     * because many files stay open.
      */
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-    /** Where the first line begins: behind a byte order mark. */
+    /** The position of the first line, after the byte order mark if there is one. */
     private final int first;
 
-    /** Of the first byte in the buffer. */
+    /** The file position of the first unconsumed byte in the buffer. */
     private long position;
 
     /** FNV-1a of the bytes before the position. Unlike the JDK's checksums, it can be resumed. */
@@ -48,9 +49,11 @@ final class LineReader implements AutoCloseable {
     record Mark(long bytes, long hash) {}
 
     /**
-     * @param longest bytes of a line
+     * Opens a file at its first line.
+     *
+     * @param longest the maximum length of a line, in bytes
      * @param splitsAtCr whether every CR ends a line, so that CR LF yields an extra empty line
-     * @throws UnfitFileException it has a byte order mark of another character set
+     * @throws UnfitFileException if the file's byte order mark contradicts the character set
      */
     LineReader(Path path, Charset charset, int longest, boolean splitsAtCr) throws IOException {
         this.alwaysSplitsAtCr = splitsAtCr;
@@ -67,7 +70,7 @@ final class LineReader implements AutoCloseable {
                         path
                                 + " is in "
                                 + marked
-                                + ", as its byte order mark says: set charset to it");
+                                + " according to its byte order mark: set charset to it");
             }
             this.charset = marked == null ? wide ? big(charset) : charset : marked;
             this.unit = wide ? 2 : 1;
@@ -80,16 +83,16 @@ final class LineReader implements AutoCloseable {
         }
     }
 
-    /** UTF-16 without a mark is big endian. */
+    /** Resolves UTF-16 to big-endian, the default without a byte order mark. */
     private static Charset big(Charset charset) {
         return charset.equals(StandardCharsets.UTF_16) ? StandardCharsets.UTF_16BE : charset;
     }
 
-    /** The first bytes of the file as it is now; zeros behind its end. */
+    /** Returns the current first bytes of the file, padded with zeros if the file is shorter. */
     byte[] head(int length) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(length);
         while (first.hasRemaining() && channel.read(first, first.position()) > 0) {
-            // until there is no more
+            // Read until the buffer is full or the file ends.
         }
         return first.array();
     }
@@ -110,7 +113,7 @@ final class LineReader implements AutoCloseable {
         return channel.size();
     }
 
-    /** Behind the last line. */
+    /** Returns the byte position after the last line that was read. */
     long position() {
         return position;
     }
@@ -169,11 +172,10 @@ final class LineReader implements AutoCloseable {
     }
 
     /**
-     * The next line without its line break.
+     * Returns the next line without its line break, or null if there is none.
      *
-     * @param last whether what has no line break yet is a line, too
-     * @return null if there is none
-     * @throws UnfitLineException it is too long, and is passed
+     * @param last whether to return a final line that has no line break yet
+     * @throws UnfitLineException if the line is too long; the reader has then skipped it
      */
     @Nullable String next(boolean last) throws IOException {
         int from = 0;
@@ -181,7 +183,7 @@ final class LineReader implements AutoCloseable {
             int end = lineBreak(from);
             if (end > longest) {
                 throw new UnfitLineException(
-                        "it is longer than " + longest + " bytes", cut(end, unit));
+                        "the line is longer than " + longest + " bytes", cut(end, unit));
             }
             if (end >= 0) {
                 return cut(end, unit);
@@ -196,21 +198,21 @@ final class LineReader implements AutoCloseable {
                 from = 0;
             } else if (tooLong) {
                 pass();
-                throw new UnfitLineException("it is longer than " + longest + " bytes", "");
+                throw new UnfitLineException("the line is longer than " + longest + " bytes", "");
             } else {
                 return last && buffer.hasRemaining() ? cut(buffer.remaining(), 0) : null;
             }
         }
     }
 
-    /** Returns true if the start of the file has no LF, and a CR that more text follows. */
+    /** Returns true if the start of the file has no LF, but a CR followed by more text. */
     private boolean hasCrLineEnds() throws IOException {
         String start = new String(head((int) Math.min(size(), CHUNK)), charset);
         int cr = start.indexOf('\r');
         return cr >= 0 && cr < start.length() - 1 && start.indexOf('\n') < 0;
     }
 
-    /** Where the next one is, from the buffer's position; -1 if there is none. */
+    /** Returns the offset of the next line break from the buffer's position, or -1 if none. */
     private int lineBreak(int from) {
         for (int i = from; i + unit <= buffer.remaining(); i += unit) {
             int at = buffer.position() + i;
@@ -256,7 +258,7 @@ final class LineReader implements AutoCloseable {
         return read > 0;
     }
 
-    /** Drops a line that does not fit into memory; as much of it as there is. */
+    /** Skips an oversized line, up to its line break or the current end of the file. */
     private void pass() throws IOException {
         int end = -1;
         while (end < 0) {
@@ -275,7 +277,7 @@ final class LineReader implements AutoCloseable {
         channel.close();
     }
 
-    /** A line that makes no record; the reader is behind it. */
+    /** Thrown for a line that cannot become a record. The reader is positioned after that line. */
     static final class UnfitLineException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -286,13 +288,13 @@ final class LineReader implements AutoCloseable {
             this.line = line;
         }
 
-        /** Empty if it was too long to be kept. */
+        /** Returns the line, or an empty string if it was too long to keep. */
         String line() {
             return line;
         }
     }
 
-    /** A file that cannot be read as the settings say. */
+    /** Thrown if a file cannot be read with the configured settings. */
     static final class UnfitFileException extends IOException {
         private static final long serialVersionUID = 1L;
 

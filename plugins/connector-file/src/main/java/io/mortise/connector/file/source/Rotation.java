@@ -73,7 +73,8 @@ final class Rotation {
         file = open(rotated.isEmpty() ? path : rotated.getFirst().path());
         if (file != null) {
             LOG.warn(
-                    "{} has new content. The previous content was read up to byte {} and is gone",
+                    "{} has new content. The previous content was read up to byte {}"
+                            + " and is no longer available",
                     path,
                     place.bytes());
         }
@@ -81,7 +82,8 @@ final class Rotation {
     }
 
     /**
-     * Opens the file that had the path's name after a rotated file. Returns null if there is none.
+     * Opens the file that succeeded a rotated file at the given path. Returns null if there is
+     * none.
      */
     @Nullable TailedFile after(Path path, Path rotated) throws IOException {
         Generation finished = Generation.of(rotated);

@@ -51,7 +51,7 @@ final class TailedFile implements AutoCloseable {
         lines = new LineReader(path, Charset.forName(settings.text("charset")), longest, csv);
     }
 
-    /** Moves to a position. Returns false if the content before it is not what was read. */
+    /** Moves to a position. Returns false if the content before it differs from what was read. */
     boolean resume(FilePosition place) throws IOException {
         String start = checksumOf((int) Math.min(place.bytes(), MAX_CHECKED_BYTES));
         if (lines.size() < place.bytes()
@@ -96,7 +96,7 @@ final class TailedFile implements AutoCloseable {
                 }
             }
         } catch (UnfitLineException | IllegalArgumentException e) {
-            throw new UnfitFileException("the header of " + path + ": " + e.getMessage());
+            throw new UnfitFileException("cannot read the header of " + path + ": " + e.getMessage());
         }
         if (resume.bytes() > lines.position()) {
             lines.moveTo(resume);
@@ -104,12 +104,12 @@ final class TailedFile implements AutoCloseable {
         return true;
     }
 
-    /** Whether this is the file that has the path's name now. */
+    /** Returns true if the path currently refers to this file. */
     boolean isAt(Path path) throws IOException {
         return Files.exists(path) && FilePosition.fileAt(path).equals(file);
     }
 
-    /** Behind the last line. */
+    /** Returns the position after the last line that was read. */
     FilePosition place() throws IOException {
         extendChecksum();
         if (lines.position() > knownSize) {
@@ -136,21 +136,21 @@ final class TailedFile implements AutoCloseable {
         return Long.toHexString(crc.getValue());
     }
 
-    /** Whether it begins with other bytes than those that were read. */
+    /** Returns true if the first bytes of the file have changed since they were read. */
     boolean isRewritten() throws IOException {
         return !checksumOf(checkedBytes).equals(checksum);
     }
 
-    /** Whether somebody has cut it off before what was read. */
+    /** Returns true if the file was truncated to before the read position. */
     boolean isCut() throws IOException {
         return lines.size() < lines.position();
     }
 
     /**
-     * The value of the next line; {@link #place} is behind it.
+     * Returns the value of the next line, or null if there is none yet. Afterwards, {@link #place}
+     * is the position after that line.
      *
-     * @return null if there is none yet
-     * @throws UnfitLineException the line holds no value; the next call goes on behind it
+     * @throws UnfitLineException if the line is invalid; the next call continues after it
      */
     byte @Nullable [] next() throws IOException {
         byte[] value = nextValue();
@@ -206,7 +206,7 @@ final class TailedFile implements AutoCloseable {
         }
         if (row != null && lines.malformedLines() > malformed) {
             throw new UnfitLineException(
-                    "it is not valid "
+                    "the line is not valid "
                             + lines.charset()
                             + ": set charset to the file's encoding, such as windows-1252",
                     row);
@@ -215,11 +215,11 @@ final class TailedFile implements AutoCloseable {
     }
 
     /**
-     * A line with those that continue it, up to the closing quote.
+     * Joins a line with its continuation lines, up to the closing quote.
      *
-     * @param start the byte at which it begins
-     * @return null if they are not written yet
-     * @throws UnfitLineException no quote closes it; only the first line is passed
+     * @param start the position at which the first line begins
+     * @return the whole row, or null if the continuation lines are not written yet
+     * @throws UnfitLineException if the quote is not closed; only the first line is skipped
      */
     private @Nullable String continued(String first, Mark start) throws IOException {
         Mark second = lines.mark();
@@ -240,7 +240,7 @@ final class TailedFile implements AutoCloseable {
                 return null;
             }
         } catch (UnfitLineException tooLong) {
-            // That line is met again behind this one.
+            // The oversized line is read again after the first line has been rejected.
         }
         lines.moveTo(second);
         throw new UnfitLineException(why, first);

@@ -11,21 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The files that a path stands for.
+ * The files that match a path pattern.
  *
- * @param path its last part may have {@code *} and {@code ?}
+ * @param path the pattern; its file name may contain {@code *} and {@code ?}
  */
 public record WatchedFiles(Path path) {
     /**
-     * Those that are there, in the order of their names.
+     * Returns the existing files that match, sorted by name.
      *
-     * @throws IOException their folder is not there
+     * @throws IOException if the folder does not exist
      */
     public List<Path> find() throws IOException {
         Path folder = path.getParent();
         Path name = path.getFileName();
         if (folder == null || name == null || !Files.isDirectory(folder)) {
-            throw new NoSuchFileException(path + ": its folder is not there");
+            throw new NoSuchFileException(path + ": its folder does not exist");
         }
         List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, name.toString())) {

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Reads what is added to files, with its place in them as position. */
+/** The file source task: reads lines as they are appended, and tracks a position in each file. */
 @NullMarked
 package io.mortise.connector.file.source;
 

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Networks that no request may reach, whoever asks for it: a user who may create connectors is not
- * to read by one what only this machine may ask for.
+ * Blocks webhook requests to denied networks. This prevents a user who may create connectors from
+ * reaching services that are meant only for the broker's machine.
  */
 public final class AddressGuard {
     private static final Pattern LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
-    /** Link-local ones, and two of clouds that lie elsewhere. */
+    /** The link-local networks, and two cloud metadata addresses outside them. */
     private static final String METADATA_SERVICES =
             "169.254.0.0/16, fe80::/10, fd00:ec2::254, 100.100.100.200";
 
@@ -39,8 +39,11 @@ public final class AddressGuard {
     private final List<Network> denied = new ArrayList<>();
 
     /**
-     * @param networks as {@code 10.0.0.0/8, ::1}; null: where clouds tell machines their secrets
-     * @throws IllegalArgumentException one is none
+     * Creates a guard.
+     *
+     * @param networks the denied networks, such as {@code 10.0.0.0/8, ::1}, or null to deny the
+     *     cloud metadata services
+     * @throws IllegalArgumentException if an entry is not a valid network
      */
     public AddressGuard(@Nullable String networks) {
         String all = networks == null ? METADATA_SERVICES : networks;
@@ -55,7 +58,7 @@ public final class AddressGuard {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);
         try {
-            if (LITERAL.matcher(address).matches()) { // a name would be looked up
+            if (LITERAL.matcher(address).matches()) { // avoids a DNS lookup of host names
                 byte[] bytes = InetAddress.getByName(address).getAddress();
                 int most = bytes.length * 8;
                 int bits = slash < 0 ? most : Integer.parseInt(text.substring(slash + 1));
@@ -64,19 +67,19 @@ public final class AddressGuard {
                 }
             }
         } catch (UnknownHostException | NumberFormatException wrong) {
-            // told below
+            // Reported below.
         }
         throw new IllegalArgumentException(
                 "plugins.connector-http.deniedAddresses in mortise.yaml: '"
                         + text
-                        + "' is no network, such as 10.0.0.0/8");
+                        + "' is not a network such as 10.0.0.0/8");
     }
 
     /**
-     * Looks where a name leads. The JVM remembers for half a minute, so that the request that
-     * follows at once goes where this looked.
+     * Resolves a host name and checks its addresses. The JVM caches the result for 30 seconds, so a
+     * request that follows immediately uses the checked addresses.
      *
-     * @throws DeniedAddressException to a network that is denied
+     * @throws DeniedAddressException if an address is the wildcard address or in a denied network
      */
     public void check(String host) throws UnknownHostException, DeniedAddressException {
         for (InetAddress address : InetAddress.getAllByName(host)) {
@@ -84,15 +87,16 @@ public final class AddressGuard {
             if (address.isAnyLocalAddress() || denied.stream().anyMatch(it -> it.contains(bytes))) {
                 throw new DeniedAddressException(
                         host
-                                + " is "
+                                + " resolves to "
                                 + address.getHostAddress()
-                                + ", which this broker lets no webhook reach"
-                                + " (plugins.connector-http.deniedAddresses in mortise.yaml)");
+                                + ", which webhooks are not allowed to reach"
+                                        + " (plugins.connector-http.deniedAddresses in"
+                                        + " mortise.yaml)");
             }
         }
     }
 
-    /** A request would have reached what it must not. */
+    /** Thrown if a request is addressed to a denied network. */
     public static final class DeniedAddressException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -11,23 +11,23 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 
 /**
- * What a server said to a webhook.
+ * The classified response to a webhook request.
  *
- * @param waitMillis how long it asks to be left alone; 0 if it does not
- * @param text begins with the status, for people
+ * @param waitMillis the delay that the server requests with Retry-After, or 0
+ * @param text a description for error messages, with the status code and the start of the body
  */
 public record Answer(Meaning meaning, long waitMillis, String text) {
     private static final int SHOWN = 200;
     private static final long LONGEST_WAIT_MILLIS = 3_600_000;
 
-    /** What to do about it. */
+    /** The action that a response calls for. */
     public enum Meaning {
         TAKEN,
-        /** The server is busy or broken: the same again later. */
+        /** The server is busy or failing. The request is retried later. */
         LATER,
-        /** This content will never be taken. */
+        /** The server permanently rejects this content. */
         UNFIT,
-        /** Nothing will be taken until somebody changes the settings. */
+        /** No request will succeed until the settings are changed. */
         MISCONFIGURED
     }
 
@@ -39,7 +39,7 @@ public record Answer(Meaning meaning, long waitMillis, String text) {
                         + status
                         + response.headers()
                                 .firstValue("location")
-                                .map(to -> ", go to " + to)
+                                .map(to -> ", redirecting to " + to)
                                 .orElse("")
                         + (body.isEmpty()
                                 ? ""
@@ -63,7 +63,7 @@ public record Answer(Meaning meaning, long waitMillis, String text) {
         };
     }
 
-    /** Seconds, or a date (RFC 9110, section 10.2.3). */
+    /** Parses Retry-After, in seconds or as a date (RFC 9110, section 10.2.3), to milliseconds. */
     private static long wait(String retryAfter, Instant now) {
         try {
             long millis =

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Subscription;
 
-/** Keeps the beginning of an answer's body and lets the rest go, however long it is. */
+/** Keeps the first bytes of a response body and discards the rest. */
 final class FirstBytes implements BodySubscriber<byte[]> {
     private final int most;
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
@@ -39,7 +39,7 @@ final class FirstBytes implements BodySubscriber<byte[]> {
         }
     }
 
-    /** The status says enough. */
+    /** Ignores a failure to read the body, because the status code is sufficient. */
     @Override
     public void onError(Throwable lost) {
         onComplete();

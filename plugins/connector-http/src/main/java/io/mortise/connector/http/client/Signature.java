@@ -10,7 +10,7 @@ import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Signs webhooks as the specification Standard Webhooks 1.0 says: HMAC-SHA256. */
+/** Signs webhooks with HMAC-SHA256, as specified by Standard Webhooks 1.0. */
 public final class Signature {
     private static final String PREFIX = "whsec_";
     private static final String ALGORITHM = "HmacSHA256";
@@ -18,8 +18,10 @@ public final class Signature {
     private final SecretKeySpec key;
 
     /**
-     * @param secret text, or base64 behind {@code whsec_}
-     * @throws IllegalArgumentException that is no base64
+     * Creates a signer.
+     *
+     * @param secret plain text, or {@code whsec_} followed by Base64
+     * @throws IllegalArgumentException if the secret is empty or its Base64 is invalid
      */
     public Signature(String secret) {
         byte[] bytes =
@@ -29,7 +31,7 @@ public final class Signature {
         key = new SecretKeySpec(bytes, ALGORITHM);
     }
 
-    /** The value of {@code webhook-signature}. */
+    /** Returns the value of the {@code webhook-signature} header. */
     public String of(String id, long timestampSeconds, byte[] body) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
@@ -37,7 +39,7 @@ public final class Signature {
             mac.update((id + "." + timestampSeconds + ".").getBytes(UTF_8));
             return "v1," + Base64.getEncoder().encodeToString(mac.doFinal(body));
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, impossible);
+            throw new IllegalStateException("the JDK cannot sign with " + ALGORITHM, impossible);
         }
     }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Sends requests to the server that the settings name. One thread. */
+/** Sends requests to the configured URL. Not thread-safe. */
 public final class Webhook implements AutoCloseable {
     private static final int MAX_ANSWER_BYTES = 4_096;
     private static final String HIDDEN = "***";
@@ -53,15 +53,15 @@ public final class Webhook implements AutoCloseable {
         this.client =
                 builder.executor(context.plugin().scheduler()::execute)
                         .connectTimeout(timeout)
-                        .followRedirects(HttpClient.Redirect.NEVER) // it could lead anywhere
-                        .proxy(HttpClient.Builder.NO_PROXY) // it would look up names itself
+                        .followRedirects(HttpClient.Redirect.NEVER) // would bypass the guard
+                        .proxy(HttpClient.Builder.NO_PROXY) // a proxy would resolve names itself
                         .build();
     }
 
     /**
-     * A request's head as the settings have it.
+     * Returns a request builder with the configured URL and headers.
      *
-     * @throws IllegalArgumentException a header or the URL cannot be sent
+     * @throws IllegalArgumentException if a header or the URL is invalid
      */
     public static HttpRequest.Builder request(Settings settings) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(settings.text("url")));
@@ -74,12 +74,12 @@ public final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Sends a body and waits for the answer.
+     * Sends a body and waits for the response.
      *
-     * @param id the same whenever the same is sent again
-     * @param headers beside those of the settings
-     * @throws IOException there was no answer
-     * @throws DeniedAddressException nothing was sent
+     * @param id the webhook ID, which must be the same for every retry
+     * @param headers headers to send in addition to the configured ones
+     * @throws IOException if no response was received
+     * @throws DeniedAddressException if the address is denied; nothing was sent
      */
     public Answer send(String id, Map<String, String> headers, byte[] body)
             throws IOException, InterruptedException, DeniedAddressException {
@@ -99,7 +99,10 @@ public final class Webhook implements AutoCloseable {
         return answer(request.build(), now);
     }
 
-    /** Asks what the server allows, which changes nothing there. Many do not say, but answer. */
+    /**
+     * Tests the connection with an OPTIONS request, which has no side effects. Many servers do not
+     * support the method, but still respond.
+     */
     public Answer reach() throws IOException, InterruptedException, DeniedAddressException {
         HttpRequest request =
                 request(settings)
@@ -109,7 +112,7 @@ public final class Webhook implements AutoCloseable {
         return answer(request, clock.wallMillis());
     }
 
-    /** Some servers repeat what they were asked with. */
+    /** Sends a request, and masks the credentials in the response, as some servers echo them. */
     private Answer answer(HttpRequest request, long nowMillis)
             throws IOException, InterruptedException, DeniedAddressException {
         Answer answer = Answer.of(exchange(request), Instant.ofEpochMilli(nowMillis));
@@ -129,13 +132,13 @@ public final class Webhook implements AutoCloseable {
         CompletableFuture<HttpResponse<byte[]>> answer =
                 client.sendAsync(request, head -> new FirstBytes(MAX_ANSWER_BYTES));
         try {
-            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS); // with its body
+            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS); // includes the body
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof IOException lost
                     ? lost
                     : new IOException(failed.getCause());
         } catch (TimeoutException late) {
-            throw new HttpTimeoutException("no whole answer within " + timeout.toMillis() + " ms");
+            throw new HttpTimeoutException("no complete response within " + timeout.toMillis() + " ms");
         } finally {
             answer.cancel(true);
         }

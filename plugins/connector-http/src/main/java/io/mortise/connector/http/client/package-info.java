@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Requests to other servers: where they may go, how they are signed, what answers mean. */
+/** The webhook client: address restrictions, request signing and classification of responses. */
 @NullMarked
 package io.mortise.connector.http.client;
 

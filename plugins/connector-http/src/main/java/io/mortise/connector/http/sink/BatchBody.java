@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 
-/** How records become the body of a request. */
+/** The formats in which records are written to a request body. */
 enum BatchBody {
     VALUE("", "", ""),
     ARRAY("[", ",", "]"),
@@ -41,7 +41,7 @@ enum BatchBody {
         return valueOf(setting.toUpperCase(Locale.ROOT));
     }
 
-    /** Whether a value can stand beside others. */
+    /** Returns true if this format accepts the value. Batch formats require valid JSON or null. */
     boolean takes(byte @Nullable [] value) {
         if (this == VALUE || value == null) {
             return true;
@@ -59,7 +59,9 @@ enum BatchBody {
         }
     }
 
-    /** Values as they are; a tombstone is {@code null}, or nothing where it stands alone. */
+    /**
+     * Builds the body. A tombstone is JSON {@code null} in a batch, and otherwise an empty body.
+     */
     byte[] of(List<SinkRecord> records) {
         var body = new ByteArrayOutputStream();
         body.writeBytes(begin);
@@ -78,7 +80,7 @@ enum BatchBody {
         return body.toByteArray();
     }
 
-    /** In JSON a line end is a blank, for in texts it is written otherwise. */
+    /** Replaces line breaks with spaces. This is safe, because JSON strings escape line breaks. */
     private static byte[] onOneLine(byte[] value) {
         byte[] line = value.clone();
         for (int i = 0; i < line.length; i++) {

@@ -21,7 +21,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Topics to webhooks. */
+/** A sink connector that sends records as webhooks. */
 public final class HttpSink implements SinkConnector {
     private static final String REQUEST = "Request";
     private static final String CREDENTIALS = "Credentials";
@@ -39,30 +39,31 @@ public final class HttpSink implements SinkConnector {
     @Override
     public List<Setting> settings() {
         return List.of(
-                Setting.text("url", "where requests go, http:// or https://").need().in(REQUEST),
-                Setting.text("method", "of the requests")
+                Setting.text("url", "URL of the webhook, http:// or https://").need().in(REQUEST),
+                Setting.text("method", "HTTP method of the requests")
                         .oneOf("POST", "PUT", "PATCH")
                         .orElse("POST")
                         .in(REQUEST),
                 Setting.text(
                                 "body",
-                                "value: one request for each record, with its value as it is; array"
-                                        + " and lines: one for a batch, as a JSON array or a JSON"
-                                        + " value on each line")
+                                "value: one request per record, with its value"
+                                        + " unchanged; array: one request per batch, as a JSON"
+                                        + " array; lines: one request per batch, with one JSON"
+                                        + " value per line")
                         .oneOf("value", "array", "lines")
                         .orElse("value")
                         .in(REQUEST),
-                Setting.text("content.type", "of the body").orElse("application/json").in(REQUEST),
-                Setting.text("header.*", "a header of each request").in(REQUEST),
-                Setting.integer("timeout.ms", "how long an answer may take")
+                Setting.text("content.type", "Content-Type header").orElse("application/json").in(REQUEST),
+                Setting.text("header.*", "a header to add to each request").in(REQUEST),
+                Setting.integer("timeout.ms", "maximum time to wait for a response")
                         .between(1, 600_000)
                         .orElse("30000")
                         .in(REQUEST),
                 TrustedCertificates.SETTING.in(CREDENTIALS),
-                Setting.text("authorization", "the header of that name, as in 'Bearer ...'")
+                Setting.text("authorization", "Authorization header, such as 'Bearer ...'")
                         .hidden()
                         .in(CREDENTIALS),
-                Setting.text("signing.secret", "signs requests as Standard Webhooks says")
+                Setting.text("signing.secret", "secret for Standard Webhooks signatures")
                         .hidden()
                         .in(CREDENTIALS));
     }
@@ -73,16 +74,16 @@ public final class HttpSink implements SinkConnector {
         try {
             URI url = URI.create(settings.text("url"));
             if (url.getHost() == null || !String.valueOf(url.getScheme()).matches("(?i)https?")) {
-                faults.add(new SettingFault("url", "must be as http://HOST/PATH or https://..."));
+                faults.add(new SettingFault("url", "must have the form http://HOST/PATH or https://..."));
             }
         } catch (IllegalArgumentException wrong) {
-            faults.add(new SettingFault("url", "is no URL: escape special characters, as in %20"));
+            faults.add(new SettingFault("url", "is not a valid URL: escape special characters, as in %20"));
         }
         if (settings.has("signing.secret")) {
             try {
                 new Signature(settings.text("signing.secret"));
             } catch (IllegalArgumentException wrong) {
-                faults.add(new SettingFault("signing.secret", "is no base64 behind whsec_"));
+                faults.add(new SettingFault("signing.secret", "must be valid base64 after whsec_"));
             }
         }
         if (faults.isEmpty()) {
@@ -90,7 +91,7 @@ public final class HttpSink implements SinkConnector {
                 Webhook.request(settings);
             } catch (IllegalArgumentException wrong) {
                 faults.add(
-                        new SettingFault("header.*", "one cannot be sent: " + wrong.getMessage()));
+                        new SettingFault("header.*", "a header cannot be sent: " + wrong.getMessage()));
             }
         }
         faults.addAll(
@@ -111,7 +112,7 @@ public final class HttpSink implements SinkConnector {
         }
     }
 
-    /** The same request has the same id, by which a server can tell it from a new one. */
+    /** A repeated request has the same ID, which lets the server detect duplicates. */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.AT_LEAST_ONCE;

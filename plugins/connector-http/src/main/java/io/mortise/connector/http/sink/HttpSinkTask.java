@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Sends records in their order, each or a batch of them in a request. */
+/** Sends records in order, with one record or one batch per request. */
 final class HttpSinkTask implements SinkTask {
     private final TaskContext context;
     private final Clock clock;
@@ -34,7 +34,7 @@ final class HttpSinkTask implements SinkTask {
     private final boolean tolerant;
     private @Nullable Webhook webhook;
 
-    /** The server asked to be left alone until then. */
+    /** The earliest time for the next request, from the server's Retry-After header. */
     private long notBeforeMillis;
 
     /** The number of records of the current batch that were delivered or rejected. */
@@ -53,12 +53,12 @@ final class HttpSinkTask implements SinkTask {
         long wait = notBeforeMillis - clock.wallMillis();
         if (wait > 0) {
             throw new RetriableException(
-                    "the server asked to wait, for another " + (wait + 999) / 1_000 + " s", null);
+                    "the server asked to wait for another " + (wait + 999) / 1_000 + " s", null);
         }
         if (webhook == null) {
             webhook = new Webhook(context);
         }
-        return Map.of(); // the broker keeps them
+        return Map.of(); // the broker stores the positions
     }
 
     @Override
@@ -82,7 +82,7 @@ final class HttpSinkTask implements SinkTask {
                 sendAll(batch, rejections);
             }
             if (!fits) {
-                reject(record, "its value is no JSON", rejections);
+                reject(record, "the value is not valid JSON", rejections);
             }
         }
         sendAll(batch, rejections);
@@ -111,7 +111,7 @@ final class HttpSinkTask implements SinkTask {
             answer = open().send(alone ? id : id + "-" + records.size(), headers, body.of(records));
         } catch (ProtocolException garbage) {
             throw new RetriableException(
-                    "the answer from " + context.settings().text("url") + " is no valid HTTP",
+                    "the response from " + context.settings().text("url") + " is not valid HTTP",
                     garbage);
         } catch (IOException lost) {
             throw new RetriableException(
@@ -126,7 +126,7 @@ final class HttpSinkTask implements SinkTask {
             case UNFIT -> {
                 if (alone) {
                     reject(first, answer.text(), rejections);
-                } else { // somewhere in here is the one
+                } else { // bisect the batch to find the rejected record
                     int half = records.size() / 2;
                     send(records.subList(0, half), rejections);
                     send(records.subList(half, records.size()), rejections);
@@ -152,7 +152,7 @@ final class HttpSinkTask implements SinkTask {
         completed++;
     }
 
-    /** Where the record is from; its key may hold what no header can. */
+    /** Returns the headers that identify a record. The key is URL-encoded, as it may be binary. */
     private static Map<String, String> about(SinkRecord record) {
         Map<String, String> headers = new TreeMap<>();
         headers.put("mortise-topic", record.topic());

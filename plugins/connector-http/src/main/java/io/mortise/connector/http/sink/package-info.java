@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Sends records of topics as webhooks. */
+/** The HTTP sink: sends records as webhooks. */
 @NullMarked
 package io.mortise.connector.http.sink;
 

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Requests to a topic: each is answered when its records are durable. */
+/** A source connector that receives HTTP requests and responds once their records are durable. */
 public final class HttpSource implements SourceConnector {
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost");
     private static final String LISTENER = "Listener";
@@ -30,29 +30,30 @@ public final class HttpSource implements SourceConnector {
 
     @Override
     public String description() {
-        return "Takes HTTP requests on a port of its own and writes their bodies to a topic.";
+        return "Receives HTTP requests on its own port and writes their bodies to a topic.";
     }
 
     @Override
     public List<Setting> settings() {
         return List.of(
-                Setting.text("topic", "where records go").need(),
-                Setting.text("key.header", "header of a request whose value is the record's key"),
-                Setting.integer("port", "that it listens on")
+                Setting.text("topic", "topic that receives the records").need(),
+                Setting.text("key.header", "request header whose value becomes the record's key"),
+                Setting.integer("port", "port to listen on")
                         .need()
                         .between(1, 65_535)
                         .in(LISTENER),
-                Setting.text("bind", "its address; 0.0.0.0 is every IPv4 one")
+                Setting.text("bind", "address to listen on; 0.0.0.0 for all IPv4 addresses")
                         .orElse("127.0.0.1")
                         .in(LISTENER),
-                Setting.text("path", "below which requests are taken").orElse("/").in(LISTENER),
+                Setting.text("path", "path prefix of accepted requests").orElse("/").in(LISTENER),
                 Setting.text(
                                 "token",
-                                "what requests must show as 'Authorization: Bearer TOKEN'; needed"
-                                        + " beyond loopback")
+                                "token that requests must send as 'Authorization:"
+                                        + " Bearer TOKEN'; required unless bind is a loopback"
+                                        + " address")
                         .hidden()
                         .in(LISTENER),
-                Setting.integer("max.body.bytes", "largest body of a request")
+                Setting.integer("max.body.bytes", "maximum size of a request body")
                         .between(1, HttpSourceTask.MAX_WAITING_BYTES)
                         .orElse("1000000")
                         .in(LISTENER),
@@ -72,12 +73,13 @@ public final class HttpSource implements SourceConnector {
             faults.add(
                     new SettingFault(
                             "token",
-                            "is missing: with this 'bind' strangers could write to the topic"));
+                            "is missing: with this 'bind' address, unauthenticated"
+                                    + " remote clients could write to the topic"));
         }
         return faults;
     }
 
-    /** Whether the port is free; that of a connector that runs is not. */
+    /** Checks that the port is free. The check fails while the connector itself is running. */
     @Override
     public void test(TaskContext context) throws Exception {
         InetSocketAddress address = address(context.settings());
@@ -92,7 +94,7 @@ public final class HttpSource implements SourceConnector {
         return new InetSocketAddress(settings.text("bind"), (int) settings.integer("port"));
     }
 
-    /** Who gets no answer sends again, though the records may be there. */
+    /** A client that gets no response retries, although its records may have been written. */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.AT_LEAST_ONCE;

@@ -21,15 +21,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A server whose requests wait until their records are committed. */
+/** Runs an HTTP server that responds to each request once its records are committed. */
 final class HttpSourceTask implements SourceTask {
-    /** Of requests that wait, altogether. */
+    /** The maximum total size of the bodies of pending requests. */
     static final int MAX_WAITING_BYTES = 16 << 20;
 
     private static final int MAX_AT_ONCE = 5_000;
     private static final long WAIT_MILLIS = 100;
 
-    /** The time for answering committed requests, whose senders would otherwise repeat them. */
+    /** The time allowed on stop for responding to committed requests, to avoid client retries. */
     private static final int STOP_SECONDS = 1;
 
     private final TaskContext context;
@@ -37,7 +37,7 @@ final class HttpSourceTask implements SourceTask {
     private final LinkedBlockingQueue<Posted.Part> waiting =
             new LinkedBlockingQueue<>(2 * MAX_AT_ONCE);
 
-    /** Handed over and not committed yet. */
+    /** The records that poll has returned and that are not committed yet. */
     private final Deque<Posted.Part> handedOver = new ArrayDeque<>();
 
     private @Nullable HttpServer server;
@@ -84,7 +84,7 @@ final class HttpSourceTask implements SourceTask {
         }
     }
 
-    /** Who waits for an answer gets none that says yes. */
+    /** Stops the server, and fails the requests whose records are not committed. */
     @Override
     public void stop() {
         HttpServer open = server;

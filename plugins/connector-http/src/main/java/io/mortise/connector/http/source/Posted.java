@@ -7,9 +7,9 @@ import io.mortise.spi.connector.SourceRecord;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One request, whose records come to the topic in one or several commits. Any thread. */
+/** Tracks the records of one request, which may span several commits. Thread-safe. */
 final class Posted {
-    /** The records that are not committed, plus one until the last record is added. */
+    /** The number of uncommitted records, plus one until the last record is added. */
     private final AtomicInteger missing = new AtomicInteger(1);
 
     private final CompletableFuture<Boolean> answer = new CompletableFuture<>();
@@ -31,7 +31,7 @@ final class Posted {
         }
     }
 
-    /** Completes with whether all records are durable. */
+    /** Returns a future that completes with true if all records are durable, or else false. */
     CompletableFuture<Boolean> answer() {
         return answer;
     }

@@ -27,7 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/** Reads requests, has their records written, and answers. Any thread; blocks. */
+/**
+ * Handles HTTP requests: queues their records, blocks until they are durable, and responds.
+ * Thread-safe.
+ */
 final class Requests {
     private static final long PATIENCE_SECONDS = 30;
     private static final int NO_BODY = -1;
@@ -40,8 +43,10 @@ final class Requests {
     private final int mostBytes;
 
     /**
-     * @param room for bytes of bodies
-     * @param waiting gets what is to be written
+     * Creates a handler.
+     *
+     * @param room limits the total size of pending bodies, with one permit per byte
+     * @param waiting receives the records to write
      */
     Requests(TaskContext context, Semaphore room, BlockingQueue<Posted.Part> waiting) {
         this.settings = context.settings();
@@ -58,7 +63,7 @@ final class Requests {
                 answer(exchange, 401, "the token is missing or wrong");
             } else if (!exchange.getRequestMethod().equals("POST")) {
                 exchange.getResponseHeaders().add("Allow", "POST");
-                answer(exchange, 405, "POST the records here");
+                answer(exchange, 405, "only POST is allowed");
             } else {
                 takeIfThereIsRoom(exchange);
             }
@@ -83,7 +88,7 @@ final class Requests {
         }
     }
 
-    /** How long the body is, or may be. */
+    /** Returns the Content-Length up to the maximum body size, or that maximum if it is unknown. */
     private int announced(Headers headers) {
         String length = headers.getFirst("Content-Length");
         return length != null && length.matches("[0-9]{1,9}")
@@ -103,7 +108,7 @@ final class Requests {
     private void take(HttpExchange exchange) throws IOException {
         byte[] body = read(exchange);
         if (body.length > mostBytes) {
-            answer(exchange, 413, "a body has at most " + mostBytes + " bytes");
+            answer(exchange, 413, "the body exceeds the maximum of " + mostBytes + " bytes");
             return;
         }
         String encoding = exchange.getRequestHeaders().getFirst("Content-Encoding");
@@ -121,7 +126,8 @@ final class Requests {
     }
 
     /**
-     * Reads the body. An interrupt closes a stalled connection, which would keep its room for ever.
+     * Reads the body. On timeout, an interrupt closes the stalled connection, which would otherwise
+     * hold its share of the memory limit forever.
      */
     private byte[] read(HttpExchange exchange) throws IOException {
         long nanos = TimeUnit.MILLISECONDS.toNanos(settings.integer("timeout.ms"));
@@ -178,7 +184,10 @@ final class Requests {
         return type.startsWith("application/x-ndjson") || type.startsWith("application/jsonl");
     }
 
-    /** Returns the body, or its lines one by one: all at once, short lines need far more memory. */
+    /**
+     * Returns the body, or its lines. Lines are split lazily, because many short lines would need
+     * far more memory than the body.
+     */
     private static Iterator<byte[]> values(Headers headers, byte[] body) {
         if (!hasLines(headers)) {
             return List.of(body).iterator();
@@ -191,7 +200,7 @@ final class Requests {
 
     private static void busy(HttpExchange exchange) throws IOException {
         exchange.getResponseHeaders().add("Retry-After", "1");
-        answer(exchange, 503, "the records are perhaps not written: send them again");
+        answer(exchange, 503, "the records may not have been written: send them again");
     }
 
     private static void answer(HttpExchange exchange, int status, String text) throws IOException {

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Takes requests and writes their bodies to a topic. */
+/** The HTTP source: receives requests and writes their bodies to a topic. */
 @NullMarked
 package io.mortise.connector.http.source;
 

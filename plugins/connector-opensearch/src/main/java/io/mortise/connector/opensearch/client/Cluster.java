@@ -33,7 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** One or several nodes, of which the next one is asked if one does not answer. */
+/** An HTTP client for the nodes of a cluster. It tries the next node if one does not respond. */
 public final class Cluster implements AutoCloseable {
     public static final int TOO_LARGE = 413;
     private static final String URL = "connection.url";
@@ -49,17 +49,19 @@ public final class Cluster implements AutoCloseable {
     private static final int MAX_ANSWER_BYTES = 32 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Too many requests, failures of a node, and what proxies say of nodes that are away. */
+    /**
+     * Retriable status codes: throttling, node failures, and proxy errors for unavailable nodes.
+     */
     private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504, 507);
 
     private final HttpClient http;
     private final List<URI> nodes;
     private final String authorization;
 
-    /** The node that answered last. */
+    /** The index of the node that gets the next request. */
     private int node;
 
-    /** Connects when it is asked something. */
+    /** Creates a client, which connects on the first request. */
     public Cluster(Settings settings) {
         nodes = settings.list(URL).stream().map(Cluster::node).toList();
         authorization = authorization(settings);
@@ -75,11 +77,11 @@ public final class Cluster implements AutoCloseable {
 
     public static List<Setting> settings() {
         return List.of(
-                Setting.list(URL, "http://HOST:9200 or https://..., several for several nodes.")
+                Setting.list(URL, "The URLs of the nodes: http://HOST:9200 or https://...")
                         .need()
                         .in(GROUP),
-                Setting.text(USER, "Who writes; nobody if there is none.").in(GROUP),
-                Setting.text(PASSWORD, "Of that user.").hidden().in(GROUP),
+                Setting.text(USER, "The user name, if the cluster requires one.").in(GROUP),
+                Setting.text(PASSWORD, "The user's password.").hidden().in(GROUP),
                 Setting.text(API_KEY, "An API key in place of user and password.")
                         .hidden()
                         .in(GROUP),
@@ -89,7 +91,7 @@ public final class Cluster implements AutoCloseable {
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>();
         if (settings.list(URL).isEmpty()) {
-            faults.add(new SettingFault(URL, "names no node"));
+            faults.add(new SettingFault(URL, "must list at least one node"));
         }
         for (String url : settings.list(URL)) {
             try {
@@ -98,8 +100,8 @@ public final class Cluster implements AutoCloseable {
                 faults.add(
                         new SettingFault(
                                 URL,
-                                "must be like http://HOST:9200, without user and password, which"
-                                        + " have settings of their own"));
+                                "must have the form http://HOST:9200, without user"
+                                        + " and password, which have their own settings"));
             }
         }
         faults.addAll(TrustedCertificates.faults(settings, true));
@@ -110,7 +112,7 @@ public final class Cluster implements AutoCloseable {
         URI uri = URI.create(url.endsWith("/") ? url : url + "/");
         boolean known = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
         if (!known || uri.getHost() == null || uri.getUserInfo() != null) {
-            throw new IllegalArgumentException("no address of a node");
+            throw new IllegalArgumentException("invalid node URL");
         }
         return uri;
     }
@@ -125,15 +127,15 @@ public final class Cluster implements AutoCloseable {
                 : "";
     }
 
-    /** An answer that is no failure of the whole request, but perhaps {@link #TOO_LARGE}. */
+    /** A response with a success status or {@link #TOO_LARGE}. Single documents may have failed. */
     public record Answer(int status, JsonNode body) {}
 
-    /** Asks whether it is there. */
+    /** Checks that the cluster is reachable and accepts the credentials. */
     public void test() throws RetriableException, InterruptedException {
         ask("GET", "", BodyPublishers.noBody(), ANSWER);
     }
 
-    /** Writes the lines of actions. */
+    /** Sends a bulk request with the given action lines. */
     public Answer bulk(List<byte[]> lines) throws RetriableException, InterruptedException {
         long bytes = lines.stream().mapToLong(it -> it.length).sum();
         return ask(
@@ -168,7 +170,10 @@ public final class Cluster implements AutoCloseable {
         throw new RetriableException("no node of " + nodes + " answers" + why, last);
     }
 
-    /** The request's own time limit ends with the head of the answer. */
+    /**
+     * Sends a request with a time limit for the whole response. The request's own timeout covers
+     * only the response headers.
+     */
     private HttpResponse<byte[]> exchange(HttpRequest request, Duration timeout)
             throws IOException, InterruptedException {
         var answer =
@@ -179,13 +184,13 @@ public final class Cluster implements AutoCloseable {
             return answer.get(timeout.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof ProtocolException garbage) {
-                throw new IOException("what it sends is no valid HTTP", garbage);
+                throw new IOException("the response is not valid HTTP", garbage);
             }
             throw failed.getCause() instanceof IOException lost
                     ? lost
                     : new IOException(failed.getCause());
         } catch (TimeoutException late) {
-            throw new IOException("no whole answer within " + timeout.toSeconds() + " s", late);
+            throw new IOException("no complete response within " + timeout.toSeconds() + " s", late);
         } finally {
             answer.cancel(true);
         }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** HTTP to a cluster, and what its errors mean. */
+/** The HTTP client for a cluster, which classifies errors as retriable or permanent. */
 @NullMarked
 package io.mortise.connector.opensearch.client;
 

@@ -7,14 +7,15 @@ import io.mortise.spi.connector.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of one record.
+ * The bulk action for one record.
  *
- * @param lines of a bulk request, each with its end; empty: there is nothing to write
- * @param unfit why it can never be written; null: it may be
+ * @param lines the lines of the bulk request, each with its line feed; empty if there is nothing to
+ *     write
+ * @param unfit the reason why the record is rejected, or null if it can be written
  */
 @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
 public record Action(SinkRecord source, byte[] lines, @Nullable String unfit) {
-    /** It has been found to be refused. */
+    /** Returns an action that rejects the same record for the given reason. */
     public Action refused(String why) {
         return new Action(source, new byte[0], why);
     }

@@ -28,13 +28,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Records to actions of a bulk request, as the settings say. */
+/** Converts records to bulk actions according to the settings. */
 public final class ActionMapper {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String TIME = "@timestamp";
     private static final int MAX_ID_BYTES = 512;
 
-    /** Of a dead letter: where it was before. */
+    /** The prefix of the headers that hold a dead letter's original position. */
     private static final String ORIGIN_PREFIX = "__connect.errors.";
 
     private final UnaryOperator<String> qualifiedTopic;
@@ -52,24 +52,24 @@ public final class ActionMapper {
         this.deletes = settings.flag(SinkSettings.DELETES);
     }
 
-    /** Whether the cluster keeps newer documents by itself, in whatever order it gets them. */
+    /** Returns true if the cluster keeps the newest document regardless of the order of writes. */
     public boolean versioned() {
         return !method.equals(SinkSettings.UPSERT);
     }
 
-    /** Never fails: what cannot be written says why. */
+    /** Converts a record. For an invalid record, returns an action with the rejection reason. */
     public Action map(SinkRecord source) {
         var action = new Action(source, new byte[0], null);
         if (byKey && source.key() == null) {
-            return action.refused("it has no key, which is to be the document's _id");
+            return action.refused("the record has no key, which is required as the document's _id");
         }
         if (byKey && !isId(source.key())) {
             return action.refused(
-                    "its key is no _id, which is 1 to " + MAX_ID_BYTES + " bytes of UTF-8");
+                    "the key is not a valid _id, which must be 1 to " + MAX_ID_BYTES + " bytes of UTF-8");
         }
         if (source.value() == null && !deletes) {
             return action.refused(
-                    "it has no value; "
+                    "the record has no value; "
                             + SinkSettings.DELETES
                             + "=true deletes the document of its key");
         }
@@ -97,7 +97,8 @@ public final class ActionMapper {
     }
 
     /**
-     * An id of another length fails the whole request, and keys that are no text would share one.
+     * Returns true if a key is a valid document ID. An ID of invalid length fails the whole
+     * request, and different keys that are not UTF-8 could map to the same ID.
      */
     private static boolean isId(byte[] key) {
         return key.length > 0
@@ -192,13 +193,13 @@ public final class ActionMapper {
         return current.toString();
     }
 
-    /** On one line, with all digits. */
+    /** Writes the document on one line, without losing digits of numbers. */
     private void body(SinkRecord source, ByteArrayOutputStream lines) throws IOException {
         boolean update = method.equals(SinkSettings.UPSERT);
         try (JsonParser in = StrictUtf8.parser(JSON, source.value());
                 JsonGenerator out = generator(lines)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("its value is not a JSON object");
+                throw new IOException("the value is not a JSON object");
             }
             out.writeStartObject();
             if (update) {
@@ -225,7 +226,7 @@ public final class ActionMapper {
             }
             out.writeEndObject();
             if (in.nextToken() != null) {
-                throw new IOException("its value is more than one JSON value");
+                throw new IOException("the value contains more than one JSON value");
             }
         }
         lines.write('\n');

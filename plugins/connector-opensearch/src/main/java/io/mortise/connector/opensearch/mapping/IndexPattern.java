@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The name of an index, in which the record's topic and date stand. */
+/** A pattern for index names, with placeholders for the record's topic and date. */
 final class IndexPattern {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^}:]*)(:([^}]*))?}");
     private static final String DAY = "yyyy.MM.dd";
@@ -22,9 +22,9 @@ final class IndexPattern {
     private final List<Function<SinkRecord, String>> parts = new ArrayList<>();
 
     /**
-     * A pattern.
+     * Parses a pattern.
      *
-     * @throws IllegalArgumentException it refers to something unknown, with the reason
+     * @throws IllegalArgumentException if a placeholder is unknown or a date format is invalid
      */
     IndexPattern(String text) {
         Matcher reference = REFERENCE.matcher(text);
@@ -37,7 +37,7 @@ final class IndexPattern {
                 case "date" -> date(reference.group(3) == null ? DAY : reference.group(3));
                 default ->
                         throw new IllegalArgumentException(
-                                "knows ${topic}, ${date} and ${date:yyyy-MM}, not "
+                                "supports ${topic}, ${date} and ${date:yyyy-MM}, not "
                                         + reference.group());
             }
         }

@@ -30,23 +30,25 @@ public final class SinkSettings {
                 List.of(
                         Setting.text(
                                         INDEX,
-                                        "Where documents go, in small letters: ${topic}, and"
-                                                + " ${date} or ${date:yyyy-MM} of the record's time"
-                                                + " in UTC.")
+                                        "The index name, converted to lower case. It"
+                                                + " may contain ${topic}, and ${date} or"
+                                                + " ${date:yyyy-MM} for the record's time in"
+                                                + " UTC.")
                                 .orElse("${topic}")
                                 .in(DOCUMENTS),
                         Setting.text(
                                         STRATEGY,
-                                        "What a document's _id is: made of topic, partition and"
-                                                + " offset (position), or the record's key.")
+                                        "The source of a document's _id: topic,"
+                                                + " partition and offset (position), or the"
+                                                + " record's key.")
                                 .oneOf("position", BY_KEY)
                                 .orElse("position")
                                 .in(DOCUMENTS),
                         Setting.text(
                                         METHOD,
-                                        "insert puts a document in the place of an older one,"
-                                            + " upsert changes those fields that the record has,"
-                                            + " data_stream appends to a data stream.")
+                                        "insert replaces the document, upsert updates"
+                                                + " the fields that the record contains,"
+                                                + " data_stream appends to a data stream.")
                                 .oneOf(INSERT, UPSERT, DATA_STREAM)
                                 .orElse(INSERT)
                                 .in(DOCUMENTS),
@@ -58,7 +60,7 @@ public final class SinkSettings {
         return all;
     }
 
-    /** What does not go together. */
+    /** Returns the errors in the settings, including invalid combinations. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(Cluster.faults(settings));
         try {
@@ -82,12 +84,12 @@ public final class SinkSettings {
         return faults;
     }
 
-    /** Whether records are appended, where a repeat may be seen. */
+    /** Returns true if records are appended to a data stream, where duplicates are possible. */
     public static boolean appends(Settings settings) {
         return settings.text(METHOD).equals(DATA_STREAM);
     }
 
-    /** Whether the records of one key are one document. */
+    /** Returns true if the record's key is the document ID. */
     public static boolean byKey(Settings settings) {
         return settings.text(STRATEGY).equals(BY_KEY);
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Records to actions of a bulk request; pure. */
+/** Converts records to bulk actions. Performs no I/O. */
 @NullMarked
 package io.mortise.connector.opensearch.mapping;
 

@@ -17,7 +17,7 @@ import io.mortise.spi.connector.TaskContext;
 
 import java.util.List;
 
-/** Topics to indices and data streams. */
+/** A sink connector that writes records to indices and data streams. */
 public final class OpenSearchSink implements SinkConnector {
     @Override
     public String name() {
@@ -26,7 +26,7 @@ public final class OpenSearchSink implements SinkConnector {
 
     @Override
     public String description() {
-        return "Writes records to indices of OpenSearch or Elasticsearch, each as a document.";
+        return "Writes each record as a document to OpenSearch or Elasticsearch.";
     }
 
     @Override
@@ -46,7 +46,7 @@ public final class OpenSearchSink implements SinkConnector {
         }
     }
 
-    /** Of the records of a key, the one with the highest offset has to come last. */
+    /** If documents are identified by key, the record with the highest offset must come last. */
     @Override
     public boolean needsOffsetOrder(Settings settings) {
         return SinkSettings.byKey(settings);
@@ -58,8 +58,8 @@ public final class OpenSearchSink implements SinkConnector {
     }
 
     /**
-     * After a failure documents are written again, under the same ids and to the same effect; but
-     * in a data stream that has rolled over meanwhile they are there twice.
+     * Documents that are written again after a failure have the same IDs, so the writes are
+     * idempotent. A data stream that has rolled over in the meantime stores them twice.
      */
     @Override
     public Guarantee guarantee(Settings settings) {

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes batches of records by bulk requests. The cluster answers for each document: what it cannot
- * take now is sent again, what it never takes is rejected.
+ * Writes records with bulk requests. The cluster returns a result for each document: temporary
+ * failures are retried, and permanent failures reject the record.
  */
 final class OpenSearchSinkTask implements SinkTask {
     private static final int MAX_BYTES = 8 << 20;
@@ -33,7 +33,7 @@ final class OpenSearchSinkTask implements SinkTask {
     private final boolean tolerant;
     private @Nullable Cluster cluster;
 
-    /** Why it took no more last time. */
+    /** The reason for the most recent temporary failure of a document. */
     private String busy = "";
 
     OpenSearchSinkTask(TaskContext context) {
@@ -57,7 +57,7 @@ final class OpenSearchSinkTask implements SinkTask {
             Action action = mapper.map(record);
             all.add(action);
             if (action.unfit() != null && !tolerant) {
-                break; // what follows it is not to be written
+                break; // later records must not be written
             }
         }
         List<Action> batch = new ArrayList<>();
@@ -78,7 +78,7 @@ final class OpenSearchSinkTask implements SinkTask {
         }
     }
 
-    /** Writes them in their order, as often as it takes, and says which do not fit. */
+    /** Writes actions in order, retries temporary failures, and collects the rejected records. */
     private void write(List<Action> actions, List<RejectedRecord> rejected) throws Exception {
         List<Integer> left = new ArrayList<>();
         for (int i = 0; i < actions.size(); i++) {
@@ -90,12 +90,12 @@ final class OpenSearchSinkTask implements SinkTask {
         while (!left.isEmpty()) {
             int before = left.size();
             left = send(actions, left);
-            // Only attempts without progress count, or a busy cluster would never get the last
-            // ones.
+            // Only attempts without progress count. Otherwise the last documents would never reach
+            // a busy cluster.
             attempt = left.size() < before ? 0 : attempt + 1;
             if (!left.isEmpty()) {
                 if (attempt == ATTEMPTS) {
-                    throw new RetriableException("the cluster takes no more now: " + busy, null);
+                    throw new RetriableException("the cluster is not accepting documents at the moment: " + busy, null);
                 }
                 long pause = FIRST_PAUSE_MILLIS << attempt;
                 TimeUnit.MILLISECONDS.sleep(context.plugin().random().nextLong(pause / 2, pause));
@@ -112,7 +112,7 @@ final class OpenSearchSinkTask implements SinkTask {
         }
     }
 
-    /** Sends some of the actions; answers which are to be sent again. */
+    /** Sends the actions at the given indexes, and returns the indexes to send again. */
     private List<Integer> send(List<Action> actions, List<Integer> which)
             throws RetriableException, InterruptedException {
         Cluster open = cluster;
@@ -149,7 +149,7 @@ final class OpenSearchSinkTask implements SinkTask {
             actions.set(
                     which.getFirst(),
                     action.refused(
-                            "the cluster takes no request of "
+                            "the cluster does not accept a request of "
                                     + action.lines().length
                                     + " bytes (http.max_content_length)"));
             return List.of();

@@ -12,16 +12,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the cluster says of one document.
+ * The result for one document of a bulk request.
  *
- * @param why it was not written; empty: it was, or a newer one is there
+ * @param why the reason why it was not written; empty if it was written or a newer version exists
  */
 record Verdict(Kind kind, String why) {
     enum Kind {
         DONE,
-        /** It may be taken later. */
+        /** A temporary failure. The document is sent again. */
         BUSY,
-        /** It will never be taken. */
+        /** A permanent failure. The record is rejected. */
         UNFIT
     }
 
@@ -43,26 +43,26 @@ record Verdict(Kind kind, String why) {
                             + "|Validation Failed: .*shards|only write ops with an op_type");
 
     /**
-     * Of an item of the answer to a bulk request.
+     * Classifies an item of a bulk response.
      *
-     * @throws RefusedException no document will be taken before somebody mends something
+     * @throws RefusedException if no document can be written until an operator intervenes
      */
     static Verdict of(JsonNode item) {
         JsonNode result = item.isEmpty() ? item : item.elements().next();
         int status = result.path("status").asInt();
         if (status < 200) {
-            return new Verdict(Kind.BUSY, "its answer does not say what became of a document");
+            return new Verdict(Kind.BUSY, "the bulk response has no status for a document");
         }
-        if (status == CONFLICT && item.has("update")) { // it has no version, and was not applied
-            return new Verdict(Kind.BUSY, "others change the same document");
+        if (status == CONFLICT && item.has("update")) { // unversioned, so it was not applied
+            return new Verdict(Kind.BUSY, "another client is updating the same document");
         }
         JsonNode error = result.path("error");
         String reason = error.path("reason").asText();
         if (status == CONFLICT && isFromOtherPartition(reason)) {
             return new Verdict(
                     Kind.UNFIT,
-                    "its document has a higher version from another partition or topic; set"
-                            + " write.method=upsert if keys move between partitions");
+                    "the document has a higher version from another partition or"
+                            + " topic; set write.method=upsert if keys move between partitions");
         }
         if (status < 300 || status == CONFLICT || status == 404 && error.isMissingNode()) {
             return new Verdict(Kind.DONE, "");
@@ -77,7 +77,7 @@ record Verdict(Kind kind, String why) {
             return new Verdict(Kind.BUSY, why);
         }
         if (status == 401 || status == 403 || type.equals("index_not_found_exception")) {
-            throw new RefusedException(Reason.INVALID_CONFIG, "the cluster refuses: " + why);
+            throw new RefusedException(Reason.INVALID_CONFIG, "the cluster refuses the write: " + why);
         }
         boolean invalid =
                 DOCUMENT_ERROR.matcher(type).find() && !CLUSTER_STATE.matcher(reason).lookingAt();

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Writes records to indices. */
+/** The OpenSearch sink and its task, which writes records with bulk requests. */
 @NullMarked
 package io.mortise.connector.opensearch.sink;
 

@@ -37,22 +37,24 @@ final class AmqpSink implements SinkConnector {
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Endpoint.settings());
         settings.add(
-                Setting.text(Destination.EXCHANGE, "An existing exchange; default: amq.topic.")
+                Setting.text(Destination.EXCHANGE, "The existing exchange to publish to. Default: amq.topic.")
                         .in(GROUP));
         settings.add(
                 Setting.text(
                                 Destination.ROUTING_KEY,
-                                "With ${topic}, ${key}, ${header.NAME}; default: ${address}, which"
-                                        + " is topic and key.")
+                                "The routing key, which may contain ${topic}, ${key} "
+                                        + "and ${header.NAME}. Default: ${address}, the topic "
+                                        + "followed by the key.")
                         .in(GROUP));
         settings.add(
-                Setting.text(Destination.QUEUE, "An existing queue, instead of an exchange.")
+                Setting.text(Destination.QUEUE, "An existing queue to publish to instead of an exchange.")
                         .in(GROUP));
         settings.add(
                 Setting.text(
                                 UNROUTABLE,
-                                "A message that reaches no queue is tried again, rejected as"
-                                        + " errors.tolerance says, or dropped.")
+                                "How to handle a message that reaches no queue: retry"
+                                        + " it, reject it according to errors.tolerance, or "
+                                        + "drop it.")
                         .oneOf("retry", "reject", "drop")
                         .orElse("retry")
                         .in(GROUP));

@@ -24,8 +24,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Publishes a batch in windows, each confirmed before the next. Windows begin with one message and
- * double, so an attempt against a RabbitMQ that still fails repeats little.
+ * Publishes a batch in windows and waits for the confirms of each window before it sends the next.
+ * The window size starts at one message and doubles, so a retry produces few duplicates if RabbitMQ
+ * is still failing.
  */
 final class AmqpSinkTask implements SinkTask {
     private static final int MAX_WINDOW = 2_048;
@@ -36,7 +37,7 @@ final class AmqpSinkTask implements SinkTask {
     private final String unroutable;
     private final boolean tolerant;
 
-    /** Confirmed records of a batch that failed: they will be offered again. */
+    /** The confirmed records of a failed batch, which are skipped when the batch is retried. */
     private final Set<Coordinates> settled = new HashSet<>();
 
     private final List<Publication> window = new ArrayList<>();
@@ -114,8 +115,8 @@ final class AmqpSinkTask implements SinkTask {
             reject(record, String.valueOf(unfit.getMessage()));
             return;
         }
-        // RabbitMQ does not tell its max_message_size, and closes the channel at a message beyond
-        // it. So one that may be too large travels alone.
+        // RabbitMQ does not announce its max_message_size and closes the channel when a message
+        // exceeds it, so a message that may be too large is published alone.
         boolean alone = publication.bodyBytes() > largestTakenBytes;
         if (alone) {
             publishWindow();
@@ -167,7 +168,7 @@ final class AmqpSinkTask implements SinkTask {
         }
         String why = "RabbitMQ has no queue for " + route;
         if (!unroutable.equals("reject")) {
-            throw new RetriableException(why + ": bind one, or set unroutable", null);
+            throw new RetriableException(why + ": bind a queue, or change the setting unroutable", null);
         }
         reject(publication.source(), why);
     }
@@ -181,8 +182,9 @@ final class AmqpSinkTask implements SinkTask {
     }
 
     /**
-     * A blocked connection stays until the alarm ends or the task is closed. RabbitMQ would not
-     * notice its end, and each further attempt would leave a connection and a duplicate there.
+     * Closes the connection unless it is blocked. A blocked connection stays open until the alarm
+     * ends or the task is closed: RabbitMQ would not notice the close, so each retry would leave
+     * another connection and a duplicate message there.
      */
     @Override
     public void stop() {

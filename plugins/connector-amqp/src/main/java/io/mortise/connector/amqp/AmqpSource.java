@@ -34,23 +34,24 @@ final class AmqpSource implements SourceConnector {
 
     @Override
     public String description() {
-        return "Brings the messages of RabbitMQ's queues and streams.";
+        return "Reads messages from RabbitMQ queues and streams.";
     }
 
     @Override
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Endpoint.settings());
-        settings.add(Setting.list(QUEUES, "Existing queues.").need().in(GROUP));
+        settings.add(Setting.list(QUEUES, "The existing queues to consume from.").need().in(GROUP));
         settings.add(
-                Setting.text(QUEUE_TYPE, "Needed for streams, which are read by offset.")
+                Setting.text(QUEUE_TYPE, "The type of the queues. Required for streams, which are read by "
+                        + "offset.")
                         .oneOf("classic", "quorum", "stream")
                         .in(GROUP));
         settings.add(
-                Setting.text(TOPIC, "Where messages go; ${queue} is the queue's name.")
+                Setting.text(TOPIC, "The destination topic; ${queue} is the queue name.")
                         .orElse("${queue}")
                         .in(GROUP));
         settings.add(
-                Setting.integer(PREFETCH, "Unacknowledged messages per queue and task.")
+                Setting.integer(PREFETCH, "The maximum number of unacknowledged messages per queue and task.")
                         .between(1, 65_535)
                         .orElse("500")
                         .in(GROUP));
@@ -75,10 +76,11 @@ final class AmqpSource implements SourceConnector {
         List<SettingFault> faults = new ArrayList<>(Endpoint.faults(settings));
         List<String> queues = queues(settings);
         if (queues.isEmpty() || !queues.stream().allMatch(Texts::isShort)) {
-            faults.add(new SettingFault(QUEUES, "must name queues, each in at most 255 bytes"));
+            faults.add(new SettingFault(QUEUES, "must list one or more queue names of at most 255 bytes each"));
         } else if (!queues.stream().allMatch(it -> topic(settings, it).matches("[\\w.-]{1,249}"))) {
             faults.add(
-                    new SettingFault(TOPIC, "must be up to 249 of a-z A-Z 0-9 . _ - and ${queue}"));
+                    new SettingFault(TOPIC, "must be at most 249 characters long and contain only a-z A-Z 0-9"
+                            + " . _ - and ${queue}"));
         }
         return faults;
     }
@@ -88,7 +90,7 @@ final class AmqpSource implements SourceConnector {
         return readsStreams(settings) ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE;
     }
 
-    /** A stream has one reader; the tasks compete for the messages of other queues. */
+    /** Limits the tasks to one per stream. For other queues, all tasks compete for messages. */
     @Override
     public int tasks(Settings settings, int most) {
         return readsStreams(settings) ? Math.min(most, queues(settings).size()) : most;

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Makes records of deliveries, and acknowledges those that the broker has committed. */
+/** Converts deliveries to records, and acknowledges them after the broker has committed them. */
 final class AmqpSourceTask implements SourceTask {
     private final TaskContext context;
     private final Settings settings;
@@ -176,7 +176,8 @@ final class AmqpSourceTask implements SourceTask {
         if (streams) {
             return offsets.advance(queue, delivery);
         }
-        // Read like a queue, a stream skips whatever comes while the task is away.
+        // A stream that is consumed like a queue skips the messages that arrive while the task is
+        // disconnected.
         if (!settings.has(AmqpSource.QUEUE_TYPE) && StreamOffsets.of(delivery) >= 0) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
@@ -185,7 +186,10 @@ final class AmqpSourceTask implements SourceTask {
         return null;
     }
 
-    /** These may be only the first of those that were polled: the others stay in their queues. */
+    /**
+     * Acknowledges the committed records, which may be only a prefix of the last poll. The
+     * remaining messages stay in their queues.
+     */
     @Override
     public void committed(List<SourceRecord> records) throws Exception {
         if (!records.isEmpty()) {

@@ -16,7 +16,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A channel with publisher confirms. One thread publishes; the connection's notes the answers. */
+/**
+ * A channel with publisher confirms. One thread publishes, and the connection's thread records the
+ * confirms and returns.
+ */
 final class ConfirmChannel {
     private static final int CONFIRM_SECONDS = 60;
 
@@ -43,11 +46,11 @@ final class ConfirmChannel {
     }
 
     /**
-     * Publishes messages and waits until each has its outcome. After a failure some may have one,
-     * and the channel is of no more use.
+     * Publishes messages and waits for the outcome of each. After a failure, some messages may have
+     * an outcome, and the channel can no longer be used.
      *
-     * @throws RetriableException the connection is blocked, or confirms do not come
-     * @throws ShutdownSignalException channel or connection were closed
+     * @throws RetriableException if the connection is blocked or the confirms time out
+     * @throws ShutdownSignalException if the channel or the connection was closed
      */
     void publish(List<Publication> window)
             throws IOException, InterruptedException, RetriableException {
@@ -66,7 +69,8 @@ final class ConfirmChannel {
                 connection.failIfBlocked();
                 if (++silentSeconds == CONFIRM_SECONDS) {
                     throw new RetriableException(
-                            "RabbitMQ has not confirmed in " + CONFIRM_SECONDS + " s", null);
+                            "RabbitMQ has not confirmed the published messages within"
+                                    + " " + CONFIRM_SECONDS + " s", null);
                 }
             }
         }
@@ -79,7 +83,7 @@ final class ConfirmChannel {
         answers.release();
     }
 
-    /** Comes before the confirm of its message. */
+    /** Handles a returned message. RabbitMQ sends the return before the message's confirm. */
     private void returned(Return returned) {
         for (Publication publication : unconfirmed.values()) {
             if (publication.outcome() == Outcome.UNKNOWN && publication.matches(returned)) {
@@ -87,7 +91,8 @@ final class ConfirmChannel {
                 return;
             }
         }
-        // A plugin of RabbitMQ has changed it: any with this routing key may be the one.
+        // No exact match: a RabbitMQ plugin has modified the message. Treat every unconfirmed
+        // message with this routing key as returned.
         unconfirmed.values().stream()
                 .filter(it -> it.routingKey().equals(returned.getRoutingKey()))
                 .forEach(it -> it.answer(Outcome.RETURNED));

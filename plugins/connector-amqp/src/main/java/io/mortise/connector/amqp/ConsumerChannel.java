@@ -17,7 +17,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A channel's consumers and their deliveries, in the order of the tags. One thread takes them. */
+/**
+ * A channel with consumers, which buffers their deliveries in delivery tag order. Only one thread
+ * may take deliveries.
+ */
 final class ConsumerChannel {
     private static final int MAX_DELIVERIES = 5_000;
     private static final int MAX_BYTES = 8 << 20;
@@ -47,16 +50,17 @@ final class ConsumerChannel {
     }
 
     /**
-     * Waits a moment for deliveries.
+     * Returns the next deliveries, waiting briefly if there are none.
      *
-     * @throws Exception the channel is closed, or a consumer was cancelled
+     * @throws Exception if the channel is closed or a consumer was cancelled
      */
     List<Received> take() throws Exception {
         if (!channel.isOpen()) {
             throw Failures.explain(channel.getCloseReason());
         }
         String gone = cancelled;
-        // What a deleted queue has delivered exists nowhere else: it is taken first.
+        // The buffered deliveries of a deleted queue exist nowhere else, so return them before
+        // failing.
         if (gone != null && received.stream().noneMatch(it -> it.queue().equals(gone))) {
             throw new RetriableException(
                     "RabbitMQ cancelled the consumer: queue " + gone + " is deleted or down", null);

@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a sink publishes.
+ * The exchange and routing key that a sink publishes to.
  *
- * @param exchange empty for the default exchange, whose routing keys are names of queues
- * @param pattern of routing keys, for {@link RoutingKeys#of}
+ * @param exchange the exchange name; empty for the default exchange, which routes by queue name
+ * @param pattern the routing key pattern for {@link RoutingKeys#of}
  */
 record Destination(String exchange, String pattern) {
     static final String EXCHANGE = "exchange";
@@ -34,16 +34,17 @@ record Destination(String exchange, String pattern) {
     static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>();
         if (settings.has(QUEUE) && (settings.has(EXCHANGE) || settings.has(ROUTING_KEY))) {
-            faults.add(new SettingFault(QUEUE, "does not go with exchange or routing.key"));
+            faults.add(new SettingFault(QUEUE, "cannot be combined with exchange or routing.key"));
         }
         if (settings.text(EXCHANGE).contains("${")) {
-            faults.add(new SettingFault(EXCHANGE, "takes no placeholders"));
+            faults.add(new SettingFault(EXCHANGE, "must not contain placeholders"));
         }
         for (String name : List.of(ROUTING_KEY, QUEUE)) {
             if (!RoutingKeys.isPattern(settings.text(name))) {
                 faults.add(
                         new SettingFault(
-                                name, "knows ${address}, ${topic}, ${key} and ${header.NAME}"));
+                                name, "supports only ${address}, ${topic}, ${key} and "
+                                        + "${header.NAME}"));
             }
         }
         for (String name : List.of(EXCHANGE, ROUTING_KEY, QUEUE)) {
@@ -54,7 +55,10 @@ record Destination(String exchange, String pattern) {
         return faults;
     }
 
-    /** Fails, and has the channel closed, if the exchange or the one queue is not there. */
+    /**
+     * Checks that the exchange, or a queue named without placeholders, exists. If it does not, this
+     * method throws and RabbitMQ closes the channel.
+     */
     void find(Channel channel) throws IOException {
         if (!exchange.isEmpty()) {
             channel.exchangeDeclarePassive(exchange);

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * Where RabbitMQ is and who logs in. The client's own parser of URIs is not used: it knows one node
- * only, and its errors repeat the password.
+ * The RabbitMQ nodes, virtual host and credentials of the connection URI. The client's URI parser
+ * is not used, because it supports only one node and its error messages contain the password.
  */
 final class Endpoint {
     static final String URI = "connection.uri";
@@ -50,9 +50,10 @@ final class Endpoint {
     private final Settings settings;
 
     /**
-     * Reads the settings.
+     * Parses the connection settings.
      *
-     * @throws IllegalArgumentException the URI is malformed; the message holds nothing of it
+     * @throws IllegalArgumentException if the URI is malformed; the message contains no part of the
+     *     URI
      */
     Endpoint(Settings settings) {
         Matcher parts = match(PARTS, settings.text(URI).strip());
@@ -117,7 +118,7 @@ final class Endpoint {
         return nodes;
     }
 
-    /** With TLS, its connections check the certificate and the host's name in it. */
+    /** Creates a connection factory. With TLS, it verifies the certificate and the host name. */
     ConnectionFactory factory() throws GeneralSecurityException {
         var factory = new ConnectionFactory();
         factory.setUsername(user);

@@ -13,17 +13,20 @@ import io.mortise.spi.connector.RetriableException;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
-/** What the failures of RabbitMQ's client mean for a task. */
+/** Classifies failures of the RabbitMQ client as permanent or retriable. */
 final class Failures {
     private static final Set<Integer> LASTING =
             Set.of(AMQP.ACCESS_REFUSED, AMQP.NOT_ALLOWED, AMQP.NOT_IMPLEMENTED);
 
     private Failures() {}
 
-    /** A refusal if an operator must change rights or settings; otherwise worth another try. */
+    /**
+     * Returns a {@link RefusedException} if an operator must change permissions or settings, and a
+     * {@link RetriableException} otherwise.
+     */
     static Exception explain(Exception failure) {
         String text = text(failure);
-        // A queue that has an exclusive consumer is refused with the code for missing rights.
+        // RabbitMQ also answers ACCESS_REFUSED if the queue has an exclusive consumer.
         boolean lasting =
                 failure instanceof AuthenticationFailureException
                         || (LASTING.contains(replyCode(failure))
@@ -34,7 +37,7 @@ final class Failures {
                 : new RetriableException(text, failure);
     }
 
-    /** With which RabbitMQ closed channel or connection; 0 if it did not. */
+    /** Returns the reply code with which RabbitMQ closed the channel or connection, or 0. */
     static int replyCode(Throwable failure) {
         return switch (reason(failure)) {
             case AMQP.Channel.Close close -> close.getReplyCode();
@@ -43,20 +46,20 @@ final class Failures {
         };
     }
 
-    /** RabbitMQ's own words, if there are any. */
+    /** Describes a failure, using RabbitMQ's reply text if there is one. */
     static String text(Throwable failure) {
         String text =
                 switch (reason(failure)) {
                     case AMQP.Channel.Close close -> close.getReplyText();
                     case AMQP.Connection.Close close -> close.getReplyText();
                     case Throwable cause when cause.getMessage() != null -> cause.getMessage();
-                    case TimeoutException _ -> "no answer in time";
+                    case TimeoutException _ -> "the request timed out";
                     default -> "the connection is lost";
                 };
         return "RabbitMQ: " + text;
     }
 
-    /** The closing method, or else the innermost cause. */
+    /** Returns the AMQP close method of a failure, or else its root cause. */
     private static Object reason(Throwable failure) {
         if (failure instanceof ShutdownSignalException signal && signal.getReason() != null) {
             return signal.getReason();

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Values of AMQP's field tables as values of record headers. */
+/** Converts AMQP field table values to record header values. */
 final class FieldValues {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private FieldValues() {}
 
-    /** Strings and bytes as they are, tables and arrays as JSON, all else as text. */
+    /** Returns strings and bytes unchanged, tables and arrays as JSON, and other values as text. */
     static byte[] bytes(Object value) {
         return switch (value) {
             case byte[] bytes -> bytes;

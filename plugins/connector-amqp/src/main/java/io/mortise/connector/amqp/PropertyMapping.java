@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Properties of messages and headers of records, both ways: docs/connectors/amqp.md. */
+/** Maps between message properties and record headers. See docs/connectors/amqp.md. */
 @SuppressWarnings("JavaUtilDate") // the client's type for timestamps
 final class PropertyMapping {
     static final String EXCHANGE = "amqp.exchange";
@@ -43,7 +43,7 @@ final class PropertyMapping {
     private static final String TIMESTAMP = "amqp.timestamp";
     private static final String ESCAPE = "user.";
 
-    /** Names that mean something else on a record; a message's header of that name is escaped. */
+    /** Reserved record header names. An AMQP header with such a name is escaped. */
     private static final Pattern TAKEN =
             Pattern.compile("(user\\.)*(content-type|reply-to|correlation-id|(m|amqp)\\..*)");
 
@@ -64,12 +64,12 @@ final class PropertyMapping {
     private static final int PERSISTENT = 2;
     private static final long MAX_PRIORITY = 255;
 
-    /** Ten years: RabbitMQ closes the channel at more. */
+    /** Ten years. RabbitMQ closes the channel if an expiration is longer. */
     private static final long MAX_EXPIRATION_MILLIS = 315_360_000_000L;
 
     private PropertyMapping() {}
 
-    /** The headers of a message's record, in a fixed order; the list is the caller's. */
+    /** Returns the record headers for a message in a fixed order. The caller owns the list. */
     static List<Header> headers(BasicProperties properties) {
         List<Header> headers = new ArrayList<>();
         add(headers, HeaderNames.CONTENT_TYPE, properties.getContentType());
@@ -138,9 +138,9 @@ final class PropertyMapping {
     }
 
     /**
-     * The properties of a record's message.
+     * Returns the message properties for a record.
      *
-     * @throws IllegalArgumentException the name of a header is too long
+     * @throws IllegalArgumentException if a header name is too long
      */
     static BasicProperties properties(SinkRecord record) {
         var properties = new BasicProperties.Builder().deliveryMode(PERSISTENT);
@@ -171,7 +171,10 @@ final class PropertyMapping {
         }
     }
 
-    /** False if the header is no property, or has a value that the property cannot have. */
+    /**
+     * Sets the property that corresponds to a header. Returns false if there is no such property or
+     * the value is invalid for it.
+     */
     private static boolean set(BasicProperties.Builder to, String name, String text) {
         try {
             switch (name) {

@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The message of a record, and what RabbitMQ answered. Any thread. */
+/** The AMQP message for a record, and the outcome of publishing it. Thread-safe. */
 final class Publication {
     enum Outcome {
-        /** No answer: RabbitMQ may have it or not. */
+        /** There is no response yet, so RabbitMQ may or may not have the message. */
         UNKNOWN,
         CONFIRMED,
-        /** It reached no queue. */
+        /** The message was not routed to any queue. */
         RETURNED,
         /** A queue is full or has failed. */
         NACKED
@@ -34,10 +34,10 @@ final class Publication {
     private final AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.UNKNOWN);
 
     /**
-     * Maps a record.
+     * Converts a record to a message.
      *
-     * @param frameMax of the connection, in bytes
-     * @throws IllegalArgumentException AMQP cannot express it
+     * @param frameMax the connection's maximum frame size, in bytes
+     * @throws IllegalArgumentException if the record cannot be represented in AMQP
      */
     Publication(SinkRecord source, Destination destination, int frameMax) throws IOException {
         this.source = source;
@@ -70,12 +70,14 @@ final class Publication {
         channel.basicPublish(exchange, routingKey, mandatory, properties, body);
     }
 
-    /** The first answer counts: a returned message is confirmed, too. */
+    /** Sets the outcome unless it is already set, because a returned message is also confirmed. */
     void answer(Outcome answer) {
         outcome.compareAndSet(Outcome.UNKNOWN, answer);
     }
 
-    /** A return has no sequence number, so it is known by its content. */
+    /**
+     * Returns true if the returned message has the same content. A return has no sequence number.
+     */
     boolean matches(Return returned) {
         return routingKey.equals(returned.getRoutingKey())
                 && Arrays.equals(body, returned.getBody())

@@ -20,8 +20,8 @@ import java.net.Socket;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One connection. It does not recover by itself: the broker starts the task again, so delivery tags
- * and confirms never outlive their channel. One thread.
+ * A connection to RabbitMQ without automatic recovery. The broker restarts the task instead, so
+ * delivery tags and confirms never outlive their channel. Not thread-safe.
  */
 final class RabbitConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RabbitConnection.class);
@@ -29,7 +29,7 @@ final class RabbitConnection implements AutoCloseable {
     private static final int CLOSE_MILLIS = 2_000;
     private static final int HEARTBEAT_SECONDS = 20;
 
-    /** Above what RabbitMQ 3 takes by default. */
+    /** One byte more than the default maximum message size of RabbitMQ 3. */
     private static final int MAX_BODY_BYTES = (128 << 20) + 1;
 
     private final Connection connection;
@@ -39,7 +39,7 @@ final class RabbitConnection implements AutoCloseable {
     /**
      * Connects to one of the nodes.
      *
-     * @throws Exception as {@link Failures#explain} makes them
+     * @throws Exception if connecting fails, as classified by {@link Failures#explain}
      */
     RabbitConnection(TaskContext context) throws Exception {
         var endpoint = new Endpoint(context.settings());
@@ -82,12 +82,12 @@ final class RabbitConnection implements AutoCloseable {
         return connection.openChannel().orElseThrow(() -> new IOException("no channel is free"));
     }
 
-    /** In bytes; the properties of a message must fit into one frame. */
+    /** Returns the maximum frame size in bytes. A message's properties must fit in one frame. */
     int frameMax() {
         return connection.getFrameMax() == 0 ? Integer.MAX_VALUE : connection.getFrameMax();
     }
 
-    /** Whether RabbitMQ has stopped reading from it, for lack of memory or disk. */
+    /** Returns true if RabbitMQ has blocked the connection because of a memory or disk alarm. */
     boolean blocked() {
         return alarm != null && connection.isOpen();
     }
@@ -102,7 +102,7 @@ final class RabbitConnection implements AutoCloseable {
     @Override
     public void close() {
         if (blocked()) {
-            closeSocket(); // nobody would read a goodbye
+            closeSocket(); // RabbitMQ would not read the close request
         }
         connection.abort(CLOSE_MILLIS);
     }

@@ -14,22 +14,22 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Routing keys and record keys: words between dots there, levels between slashes here. */
+/** Maps between routing keys (dot-separated words) and record keys (slash-separated levels). */
 final class RoutingKeys {
     private static final Pattern PLACEHOLDER =
             Pattern.compile("\\$\\{(address|topic|key|header\\.([^}]+))}");
 
     private RoutingKeys() {}
 
-    /** Whether all its placeholders are known. */
+    /** Returns true if the pattern contains only supported placeholders. */
     static boolean isPattern(String pattern) {
         return !PLACEHOLDER.matcher(pattern).replaceAll("").contains("${");
     }
 
     /**
-     * Fills a pattern in.
+     * Returns the routing key for a record by expanding the pattern.
      *
-     * @throws IllegalArgumentException the record gives no routing key
+     * @throws IllegalArgumentException if no valid routing key can be built from the record
      */
     static String of(String pattern, SinkRecord record) {
         String key =
@@ -52,7 +52,10 @@ final class RoutingKeys {
         };
     }
 
-    /** The topic {@code mqtt} has whole addresses as keys. */
+    /**
+     * Returns the topic and key as a routing key. In topic {@code mqtt}, the key is the whole
+     * address.
+     */
     private static String address(SinkRecord record, byte @Nullable [] key) {
         String topic = words(record.origin());
         if (key == null) {
@@ -62,7 +65,8 @@ final class RoutingKeys {
     }
 
     /**
-     * Restores the original routing key if the key was made of it, because the escaping is lossy.
+     * Converts a record key to routing key words. If the key was derived from a routing key,
+     * returns the original, because the escaping is lossy.
      */
     private static String keyWords(SinkRecord record, byte[] key) {
         for (Header header : record.headers()) {
@@ -88,7 +92,7 @@ final class RoutingKeys {
     private static String text(byte[] bytes, String what) {
         String text = Texts.decode(bytes);
         if (text == null) {
-            throw new IllegalArgumentException("its " + what + " is not UTF-8: no routing key");
+            throw new IllegalArgumentException("its " + what + " is not UTF-8 and cannot be used in a routing key");
         }
         return text;
     }
@@ -97,7 +101,7 @@ final class RoutingKeys {
         return levels.replace("%", "%25").replace(".", "%2E").replace('/', '.');
     }
 
-    /** The key of a record; null for an empty routing key. */
+    /** Returns the record key for a routing key, or null if the routing key is empty. */
     static byte @Nullable [] recordKey(String routingKey) {
         if (routingKey.isEmpty()) {
             return null;

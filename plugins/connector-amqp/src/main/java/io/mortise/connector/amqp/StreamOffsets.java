@@ -18,9 +18,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The next offset of each stream, during one connection. One thread. */
+/** Tracks the next offset of each stream for the lifetime of one connection. Not thread-safe. */
 final class StreamOffsets {
-    /** Argument of a consumer, and header of each message that a stream delivers. */
+    /** The name of the consumer argument and of the message header that hold a stream offset. */
     private static final String OFFSET = "x-stream-offset";
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamOffsets.class);
@@ -29,23 +29,23 @@ final class StreamOffsets {
     private final Set<String> delivering = new HashSet<>();
 
     /**
-     * Notes where a stream is to be read from.
+     * Records the offset at which reading of a stream starts.
      *
-     * @param position as it was committed; null: at the oldest message
-     * @return the arguments of its consumer
+     * @param position the committed position, or null to start at the oldest message
+     * @return the arguments for the stream's consumer
      */
     Map<String, Object> begin(String stream, @Nullable String position) {
         if (position == null) {
             return Map.of(OFFSET, "first");
         }
         if (!position.matches("\\d{1,18}")) {
-            throw refused("the position of stream " + stream + " is no offset: " + position);
+            throw refused("the position of stream " + stream + " is not a valid offset: " + position);
         }
         next.put(stream, Long.valueOf(position));
         return Map.of(OFFSET, Long.valueOf(position));
     }
 
-    /** -1 if it did not come from a stream. */
+    /** Returns the stream offset of a delivery, or -1 if it did not come from a stream. */
     static long of(Delivery delivery) {
         Map<String, Object> headers = delivery.getProperties().getHeaders();
         return headers != null && headers.get(OFFSET) instanceof Number offset
@@ -54,22 +54,22 @@ final class StreamOffsets {
     }
 
     /**
-     * The position behind a message.
+     * Advances past a message and returns the position after it.
      *
-     * @throws RetriableException the stream repeats messages
-     * @throws RefusedException the queue is no stream, or not the one that was read before
+     * @throws RetriableException if the stream redelivers messages
+     * @throws RefusedException if the queue is not a stream, or not the stream that was read before
      */
     SourcePosition advance(String stream, Delivery delivery) throws RetriableException {
         long offset = of(delivery);
         if (offset < 0) {
-            throw refused("queue " + stream + " is no stream: leave queue.type out");
+            throw refused("queue " + stream + " is not a stream: remove the setting queue.type");
         }
         long expected = next.getOrDefault(stream, offset);
         boolean first = delivering.add(stream);
         if (offset < expected) {
             String what = "stream %s is at offset %d, not %d".formatted(stream, offset, expected);
             if (first) {
-                throw refused(what + ": if it was made anew, reset the connector's positions");
+                throw refused(what + ": if the stream was recreated, reset the connector's positions");
             }
             throw new RetriableException(what, null);
         }

@@ -9,18 +9,20 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
-/** Text as AMQP has it. */
+/** Helpers for AMQP strings. */
 final class Texts {
     private static final int SHORT_STRING_BYTES = 255;
 
     private Texts() {}
 
-    /** Whether it fits a short string, as names, routing keys and properties must. */
+    /**
+     * Returns true if the text fits in a short string, as names, routing keys and properties must.
+     */
     static boolean isShort(String text) {
         return text.getBytes(UTF_8).length <= SHORT_STRING_BYTES;
     }
 
-    /** Null if the bytes are not UTF-8. */
+    /** Decodes UTF-8, or returns null if the bytes are not valid UTF-8. */
     static @Nullable String decode(byte[] bytes) {
         try {
             return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

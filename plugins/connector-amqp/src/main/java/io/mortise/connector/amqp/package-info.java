@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** RabbitMQ and other brokers of AMQP 0-9-1: sink and source. */
+/** Sink and source connectors for RabbitMQ and other AMQP 0-9-1 brokers. */
 @NullMarked
 package io.mortise.connector.amqp;
 

@@ -12,22 +12,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bounds the answers that Kafka's clients accept. They allocate what the first four bytes of an
- * answer say, so a port that speaks TLS or HTTP would fill the broker's heap and end it.
+ * Limits the size of the responses that Kafka clients accept. A client allocates the size given by
+ * the first four bytes of a response, so connecting to a TLS or HTTP port could exhaust the
+ * broker's heap and crash it.
  *
- * <p>Their {@link Selector} has such a bound, but no setting reaches it. A reporter of metrics is
- * the only code of ours that meets the selector before it connects.
+ * <p>The client's {@link Selector} has such a limit, but no setting controls it. A metrics reporter
+ * is the only hook that can reach the selector before it connects.
  */
 public final class AnswerLimit implements MetricsReporter {
     private static final String REPORTERS = "metric.reporters";
     private static final String FETCH_BYTES = "fetch.max.bytes";
 
-    /** What a fetch asks for, unless the user says otherwise; the bound is twice as much. */
+    /** The default for {@code fetch.max.bytes}. The response limit is twice the fetch size. */
     private static final int USUAL_FETCH_BYTES = 16 << 20;
 
     private int mostBytes;
 
-    /** Adds the bound to the configuration of a client. */
+    /** Adds the response limit to a client configuration. */
     static void addTo(Map<String, Object> config) {
         config.putIfAbsent(FETCH_BYTES, USUAL_FETCH_BYTES);
         Object others = config.getOrDefault(REPORTERS, JmxReporter.class.getName());
@@ -48,12 +49,12 @@ public final class AnswerLimit implements MetricsReporter {
             return;
         }
         try {
-            Object selector = field(metric.measurable(), "arg$1"); // what its lambda has captured
+            Object selector = field(metric.measurable(), "arg$1"); // captured by the lambda
             Field bound = Selector.class.getDeclaredField("maxReceiveSize");
             bound.setAccessible(true);
             bound.setInt(selector, mostBytes);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot bound the answers of this Kafka client", e);
+            throw new IllegalStateException("cannot limit the response size of this Kafka client", e);
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
-/** The other cluster: how to reach it, and what its errors mean. */
+/** Connection settings, admin requests and error classification for the remote Kafka cluster. */
 final class Cluster {
     private static final String CONNECTION = "Connection";
     private static final List<String> SHARED =
@@ -32,38 +32,40 @@ final class Cluster {
     private Cluster() {}
 
     /**
-     * Settings of a connection, under Kafka's names.
+     * Returns the connection settings, which have the same names as in Kafka.
      *
-     * @param client producer or consumer, whose other settings can be given behind this word
+     * @param client "producer" or "consumer", the prefix for additional client settings
      */
     static List<Setting> settings(String client) {
         return List.of(
-                Setting.text("bootstrap.servers", "HOST:PORT of some of its brokers, by commas")
+                Setting.text("bootstrap.servers", "Comma-separated HOST:PORT addresses of brokers in the remote "
+                        + "cluster.")
                         .need()
                         .in(CONNECTION),
-                Setting.text("security.protocol", "TLS and passwords")
+                Setting.text("security.protocol", "Whether connections use TLS and SASL authentication.")
                         .oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
                         .orElse("PLAINTEXT")
                         .in(CONNECTION),
-                Setting.text("sasl.mechanism", "how a password is proven")
+                Setting.text("sasl.mechanism", "The SASL authentication mechanism.")
                         .oneOf("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI")
                         .onlyIf("security.protocol=SASL_PLAINTEXT|SASL_SSL")
                         .in(CONNECTION),
-                Setting.text("sasl.jaas.config", "user and password, as Kafka's clients take them")
+                Setting.text("sasl.jaas.config", "The JAAS configuration with the user name and password, as for Kafka"
+                        + " clients.")
                         .onlyIf("security.protocol=SASL_PLAINTEXT|SASL_SSL")
                         .hidden()
                         .in(CONNECTION),
-                Setting.text("ssl.keystore.password", "of the key store").hidden().in(CONNECTION),
-                Setting.text("ssl.key.password", "of the key").hidden().in(CONNECTION),
-                Setting.text("ssl.keystore.key", "the key, as PEM").hidden().in(CONNECTION),
-                Setting.text("ssl.truststore.password", "of the trust store")
+                Setting.text("ssl.keystore.password", "The key store password.").hidden().in(CONNECTION),
+                Setting.text("ssl.key.password", "The private key password.").hidden().in(CONNECTION),
+                Setting.text("ssl.keystore.key", "The private key in PEM format.").hidden().in(CONNECTION),
+                Setting.text("ssl.truststore.password", "The trust store password.")
                         .hidden()
                         .in(CONNECTION),
-                Setting.text("ssl.*", "other settings of TLS").in(CONNECTION),
-                Setting.text(client + ".*", "other settings of Kafka's " + client).in("Advanced"));
+                Setting.text("ssl.*", "Additional TLS settings.").in(CONNECTION),
+                Setting.text(client + ".*", "Additional settings for the Kafka " + client).in("Advanced"));
     }
 
-    /** What Kafka's clients are given. */
+    /** Returns the configuration for a Kafka client. */
     static Map<String, Object> config(Settings settings, String client) {
         Map<String, Object> config = new HashMap<>(settings.below(client + "."));
         for (String name : SHARED) {
@@ -82,7 +84,10 @@ final class Cluster {
         return config;
     }
 
-    /** What can be set and what the connector decides. */
+    /**
+     * Validates the client settings: none may be in {@code decided}, the settings that the
+     * connector controls, and {@code check} must not throw a {@link ConfigException}.
+     */
     static List<SettingFault> faults(
             Settings settings, String client, Set<String> decided, Runnable check) {
         List<SettingFault> faults = new ArrayList<>();
@@ -90,7 +95,7 @@ final class Cluster {
             if (decided.contains(name)) {
                 faults.add(
                         new SettingFault(
-                                client + "." + name, "is the connector's to decide: leave it out"));
+                                client + "." + name, "is controlled by the connector: remove it"));
             }
         }
         try {
@@ -105,12 +110,12 @@ final class Cluster {
                                                     it.replaceFirst("^" + client + "\\.", "")))
                             .max((a, b) -> Integer.compare(a.length(), b.length()))
                             .orElse("bootstrap.servers");
-            faults.add(new SettingFault(culprit, "Kafka's client does not take it"));
+            faults.add(new SettingFault(culprit, "is rejected by the Kafka client"));
         }
         return faults;
     }
 
-    /** Asks it something. */
+    /** Tests the connection by requesting the cluster's nodes. */
     static void test(Settings settings, String client) throws Exception {
         Map<String, Object> config = config(settings, client);
         config.put("default.api.timeout.ms", 10_000);
@@ -122,12 +127,14 @@ final class Cluster {
         }
     }
 
-    /** What somebody wants to know. */
+    /** An operation on an admin client. */
     interface Question<T> {
         T ask(Admin admin) throws Exception;
     }
 
-    /** Does not wait for answers that nobody wants any more. */
+    /**
+     * Runs an operation on a new admin client, then closes it without awaiting pending requests.
+     */
     static <T> T ask(Map<String, Object> config, Question<T> question) throws Exception {
         Admin admin = Admin.create(config);
         try {
@@ -137,7 +144,9 @@ final class Cluster {
         }
     }
 
-    /** What the broker is to be told. */
+    /**
+     * Converts a client failure to the retriable or permanent exception to report to the broker.
+     */
     static Exception explain(Exception failure) {
         Throwable cause = failure;
         // A plain KafkaException only says that a transaction or a constructor has failed.
@@ -150,9 +159,9 @@ final class Cluster {
         }
         String message = "the other cluster: " + cause.getMessage();
         if (message.contains("with type TRANSACTION")) {
-            message += "; set transactions=false if it has none";
+            message += "; set transactions=false if the cluster does not support transactions";
         }
-        // An own producer is fenced, too, when a transaction took too long.
+        // The task's own producer is also fenced when a transaction times out.
         boolean retriable =
                 cause instanceof org.apache.kafka.common.errors.RetriableException
                         || cause instanceof ProducerFencedException

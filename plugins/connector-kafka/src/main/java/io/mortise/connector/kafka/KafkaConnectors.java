@@ -7,7 +7,7 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** Entry of the plugin. */
+/** The plugin's entry point, which provides the Kafka sink and source. */
 public final class KafkaConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {

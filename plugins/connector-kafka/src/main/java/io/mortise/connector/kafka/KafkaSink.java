@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Records to topics of another Kafka cluster, in transactions that hold their positions, too. */
+/** Writes records to a remote Kafka cluster, by default in transactions with their positions. */
 final class KafkaSink implements SinkConnector {
     static final String PRODUCER = "producer";
     static final String TOPIC = "topic";
@@ -41,27 +41,28 @@ final class KafkaSink implements SinkConnector {
 
     @Override
     public String description() {
-        return "records to topics of another Kafka cluster";
+        return "Writes records to topics of another Kafka cluster.";
     }
 
     @Override
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Cluster.settings(PRODUCER));
         settings.add(
-                Setting.text(TOPIC, "name of the topic there; ${topic} is the name here")
+                Setting.text(TOPIC, "The remote topic; ${topic} is the local topic name.")
                         .orElse("${topic}")
                         .in("Records"));
         settings.add(
-                Setting.text(PARTITION, "by key, or the same as here")
+                Setting.text(PARTITION, "Whether to partition by key or keep the local partition number.")
                         .oneOf("key", "same")
                         .orElse("key")
                         .in("Records"));
         settings.add(
-                Setting.flag(TRANSACTIONS, "exactly once; false: for clusters that have none")
+                Setting.flag(TRANSACTIONS, "Whether to use transactions for exactly-once delivery. Set to false "
+                        + "if the cluster does not support them.")
                         .orElse("true")
                         .in("Records"));
         settings.add(
-                Setting.text(POSITIONS, "topic there that says how far the connector is")
+                Setting.text(POSITIONS, "The remote topic that stores the connector's positions.")
                         .orElse("mortise-positions")
                         .in("Advanced"));
         return settings;

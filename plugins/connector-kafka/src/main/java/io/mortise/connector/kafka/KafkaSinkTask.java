@@ -29,9 +29,12 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/** Writes each batch in a transaction, with the positions behind it, where there are any. */
+/**
+ * Writes batches of records. If transactions are enabled, each batch is committed together with the
+ * positions after it.
+ */
 final class KafkaSinkTask implements SinkTask {
-    /** Room for what a record has beside key, value and headers. */
+    /** The estimated size of a record without its key, value and headers, in bytes. */
     private static final int OVERHEAD = 100;
 
     private static final Duration CLOSING = Duration.ofSeconds(2);
@@ -86,7 +89,7 @@ final class KafkaSinkTask implements SinkTask {
         return Map.of();
     }
 
-    /** Goes on where the last task was, which writes nothing more. */
+    /** Fences the previous task and returns the positions that it committed. */
     private Map<SinkPartition, Long> takeOver(Map<String, Object> config) throws Exception {
         Map<String, Object> reading = Cluster.config(settings, KafkaSink.PRODUCER);
         positions.make(reading);
@@ -98,7 +101,7 @@ final class KafkaSinkTask implements SinkTask {
         var made =
                 new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         producer = made;
-        made.initTransactions(); // ends what an earlier task left open
+        made.initTransactions(); // ends any open transaction of an earlier task
         Map<SinkPartition, Long> committed = positions.read(reading).positions();
         made.beginTransaction();
         made.send(positions.epoch(epoch));
@@ -161,10 +164,11 @@ final class KafkaSinkTask implements SinkTask {
     }
 
     /**
-     * One transaction.
+     * Writes records and positions in one transaction, or only the records if transactions are
+     * disabled.
      *
-     * @param passed whose positions it moves
-     * @return null, or the refusal that aborted the transaction
+     * @param passed the records that the positions advance past
+     * @return null on success, or the refusal that aborted the transaction
      */
     private @Nullable Refusal write(List<SinkRecord> records, List<SinkRecord> passed)
             throws Exception {
@@ -200,7 +204,9 @@ final class KafkaSinkTask implements SinkTask {
         }
     }
 
-    /** Without transactions what was written stays, and comes again. */
+    /**
+     * Aborts the transaction. Without transactions, written records remain and may be duplicated.
+     */
     private void abort(KafkaProducer<byte[], byte[]> open) {
         if (transactional) {
             open.abortTransaction();
@@ -208,10 +214,11 @@ final class KafkaSinkTask implements SinkTask {
     }
 
     /**
-     * Sends records up to the first failure, and waits. A refused record fails its neighbours and
-     * the transaction, so it is looked for before any other failure counts.
+     * Sends records up to the first failure and waits for the results. A refused record also fails
+     * the neighbouring records and the transaction, so a refusal takes precedence over other
+     * failures.
      *
-     * @return null if all records were written
+     * @return the refusal, or null if all records were written
      */
     private @Nullable Refusal send(KafkaProducer<byte[], byte[]> open, List<SinkRecord> records)
             throws Exception {
@@ -221,7 +228,7 @@ final class KafkaSinkTask implements SinkTask {
             for (SinkRecord record : records) {
                 sent.add(open.send(outgoing(record)));
                 if (sent.getLast().state() == Future.State.FAILED) {
-                    break; // each further one might wait for max.block.ms
+                    break; // each further send could block for max.block.ms
                 }
             }
         } catch (KafkaException e) {
@@ -287,7 +294,7 @@ final class KafkaSinkTask implements SinkTask {
     @Override
     public void stop() {
         if (producer != null) {
-            producer.close(CLOSING); // and end what is open, which readers there wait for
+            producer.close(CLOSING); // ends an open transaction, which blocks remote consumers
             producer = null;
         }
     }

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** Records of topics of another Kafka cluster. */
+/** Reads records from topics of a remote Kafka cluster. */
 final class KafkaSource implements SourceConnector {
     static final String CONSUMER = "consumer";
     static final String TOPICS = "source.topics";
@@ -44,27 +44,28 @@ final class KafkaSource implements SourceConnector {
 
     @Override
     public String description() {
-        return "records of topics of another Kafka cluster";
+        return "Reads records from topics of another Kafka cluster.";
     }
 
     @Override
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Cluster.settings(CONSUMER));
-        settings.add(Setting.list(TOPICS, "topics there, by commas").in("Records"));
+        settings.add(Setting.list(TOPICS, "Comma-separated remote topics to read.").in("Records"));
         settings.add(
-                Setting.text(PATTERN, "regular expression for whole names of topics there")
+                Setting.text(PATTERN, "A regular expression that selects remote topics by their whole name.")
                         .in("Records"));
         settings.add(
-                Setting.text(TOPIC, "name of the topic here; ${topic} is the name there")
+                Setting.text(TOPIC, "The local topic; ${topic} is the remote topic name.")
                         .orElse("${topic}")
                         .in("Records"));
         settings.add(
-                Setting.text(PARTITION, "by key, or the same as there")
+                Setting.text(PARTITION, "Whether to partition by key or keep the remote partition number.")
                         .oneOf("key", "same")
                         .orElse("key")
                         .in("Records"));
         settings.add(
-                Setting.text(BEGIN, "at the first start: with what is there, or with what comes")
+                Setting.text(BEGIN, "Whether the first start reads existing records (earliest) or only "
+                        + "new ones (latest).")
                         .oneOf("earliest", "latest")
                         .orElse("earliest")
                         .in("Records"));
@@ -91,7 +92,7 @@ final class KafkaSource implements SourceConnector {
             Pattern.compile(settings.text(PATTERN));
         } catch (PatternSyntaxException e) {
             faults.add(
-                    new SettingFault(PATTERN, "is no regular expression: " + e.getDescription()));
+                    new SettingFault(PATTERN, "is not a valid regular expression: " + e.getDescription()));
         }
         return faults;
     }
@@ -101,7 +102,7 @@ final class KafkaSource implements SourceConnector {
         return Guarantee.EXACTLY_ONCE;
     }
 
-    /** Partitions are divided among them. */
+    /** Uses the maximum number of tasks, which divide the partitions among themselves. */
     @Override
     public int tasks(Settings settings, int most) {
         return most;

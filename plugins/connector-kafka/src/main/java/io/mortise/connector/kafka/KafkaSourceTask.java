@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Reads its share of the partitions, each from the position that the broker has for it. */
+/** Reads this task's share of the remote partitions, each from its committed position. */
 final class KafkaSourceTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSourceTask.class);
     private static final Duration WAIT = Duration.ofMillis(500);
@@ -46,16 +46,17 @@ final class KafkaSourceTask implements SourceTask {
     private final boolean samePartition;
     private final Map<TopicPartition, Position> next = new HashMap<>();
 
-    /** Positions of partitions that no record has come from since they were found. */
+    /** The start positions of newly discovered partitions, not yet reported to the broker. */
     private final List<SourcePosition> found = new ArrayList<>();
 
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
     private long looked;
 
     /**
-     * Where a partition goes on; kept as "OFFSET TOPIC-ID".
+     * The next offset to read from a partition, stored as "OFFSET TOPIC-ID".
      *
-     * @param topicId tells a topic from an earlier one of its name; empty if it is not known
+     * @param topicId distinguishes the topic from an earlier one with the same name; empty if
+     *     unknown
      */
     private record Position(long offset, String topicId) {
         static Position parse(String text) {
@@ -104,7 +105,7 @@ final class KafkaSourceTask implements SourceTask {
                 name.substring(0, dash), Integer.parseInt(name.substring(dash + 1)));
     }
 
-    /** Finds partitions, and begins with new ones. */
+    /** Discovers this task's partitions and assigns them to the consumer. */
     private void look(boolean atTheirEnd) throws Exception {
         looked = context.plugin().clock().nanoTime();
         Map<String, String> ids = topicIds();
@@ -140,7 +141,7 @@ final class KafkaSourceTask implements SourceTask {
         mine.forEach(it -> consumer.seek(it, next.get(it).offset()));
     }
 
-    /** By name; internal topics only where topics are named one by one. */
+    /** Returns topic ids by name. Includes internal topics only if topics are listed explicitly. */
     private Map<String, String> topicIds() throws Exception {
         var options =
                 new ListTopicsOptions()
@@ -174,7 +175,7 @@ final class KafkaSourceTask implements SourceTask {
             }
             List<SourceRecord> records = new ArrayList<>();
             if (!found.isEmpty()) {
-                return records; // these are committed before anything else
+                return records; // commit the start positions before any record
             }
             if (consumer.assignment().isEmpty()) {
                 TimeUnit.MILLISECONDS.sleep(WAIT.toMillis());
@@ -186,11 +187,12 @@ final class KafkaSourceTask implements SourceTask {
             return records;
         } catch (OffsetOutOfRangeException deleted) {
             LOG.warn(
-                    "{}: records that were not read yet have been deleted there: {}",
+                    "Connector {}: unread records were deleted in the remote cluster "
+                            + "at {}; resuming from the oldest available offset",
                     context.connector(),
                     deleted.offsetOutOfRangePartitions());
             deleted.partitions().forEach(next::remove);
-            looked -= LOOK_NANOS; // the next poll finds their beginnings, and their topics' ids
+            looked -= LOOK_NANOS; // the next poll looks up their start offsets and topic ids
 
             return List.of();
         } catch (Exception e) {

@@ -27,10 +27,12 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A compacted topic of the other cluster, with one partition, that holds how far sinks are, in the
- * transactions of their records. Consumer groups cannot: they take no positions of topics that only
- * Mortise has. Keys are CONNECTOR/PARTITION/TOPIC, values the next offset; CONNECTOR/task/INDEX has
- * the greatest epoch of a task.
+ * A compacted single-partition topic in the remote cluster that stores sink positions, written in
+ * the same transactions as the records. Consumer groups cannot be used, because they reject offsets
+ * for topics that exist only in Mortise.
+ *
+ * <p>The key CONNECTOR/PARTITION/TOPIC holds the next offset, and CONNECTOR/task/INDEX holds the
+ * highest epoch of a task.
  */
 final class PositionsTopic {
     private final String topic;
@@ -44,13 +46,13 @@ final class PositionsTopic {
     }
 
     /**
-     * What is there.
+     * The stored state of a task.
      *
-     * @param epoch of the last task with this index, 0 if there was none
+     * @param epoch the epoch of the last task with this index, or 0 if there was none
      */
     record State(long epoch, Map<SinkPartition, Long> positions) {}
 
-    /** Makes the topic if it is not there. */
+    /** Creates the topic if it does not exist. */
     void make(Map<String, Object> config) throws Exception {
         var made =
                 new NewTopic(topic, Optional.of(1), Optional.empty())
@@ -66,7 +68,7 @@ final class PositionsTopic {
         }
     }
 
-    /** Reads all that was committed before this is called. */
+    /** Reads all state that was committed before this call. */
     State read(Map<String, Object> config) throws Exception {
         Map<String, Object> reading = new HashMap<>(config);
         reading.put("isolation.level", "read_committed");
@@ -74,7 +76,8 @@ final class PositionsTopic {
         var partition = new TopicPartition(topic, 0);
         long epoch = 0;
         Map<SinkPartition, Long> positions = new HashMap<>();
-        // Behind what other connectors have open, which hides what lies behind it for a moment.
+        // Use the read-uncommitted end offset: an open transaction of another connector temporarily
+        // hides the committed records after it.
         long end = Cluster.ask(config, admin -> end(admin, partition));
         var consumer =
                 new KafkaConsumer<>(

@@ -92,7 +92,7 @@ class KafkaBrokerTest {
                                              "consumer.group.id": "x", "source.topics.pattern": "("}
                                             """))
                     .hasMessageContainingAll(
-                            "consumer.group.id", "leave it out", "is no regular expression");
+                            "consumer.group.id", "remove it", "not a valid regular expression");
         }
     }
 

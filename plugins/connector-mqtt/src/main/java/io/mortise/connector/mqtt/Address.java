@@ -7,16 +7,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MQTT's topic of a record: that of the record, and its key behind a slash. The record's topic
- * {@code mqtt} has the whole of it as key.
+ * An MQTT topic, split at the first slash into a record topic and a record key. In the record topic
+ * {@code mqtt}, the key is the whole MQTT topic.
  *
- * @param topic of the record
- * @param key null if MQTT's topic has one level
+ * @param topic the record topic
+ * @param key the record key, or null if the MQTT topic has only one level
  */
 record Address(String topic, @Nullable String key) {
     private static final String WHOLE = "mqtt";
 
-    /** As the broker's own MQTT listener would have it. */
+    /** Splits an MQTT topic in the same way as the broker's own MQTT listener. */
     static Address of(String mqttTopic) {
         int slash = mqttTopic.indexOf('/');
         String first = slash < 0 ? mqttTopic : mqttTopic.substring(0, slash);

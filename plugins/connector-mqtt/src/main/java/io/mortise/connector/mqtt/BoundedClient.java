@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Paho's client with a bound on incoming packets. Paho allocates what a packet announces, up to 256
- * MB, so garbage would fill the broker's heap. Announcing a Maximum Packet Size is no remedy: the
- * other broker would discard longer messages silently (MQTT 5.0, 3.1.2.11.4).
+ * A Paho client that limits the size of incoming packets. Paho allocates the length that a packet
+ * declares, up to 256 MB, so invalid input could exhaust the broker's heap. Announcing a Maximum
+ * Packet Size does not help, because the remote broker would silently discard larger messages (MQTT
+ * 5.0, 3.1.2.11.4).
  */
 final class BoundedClient extends MqttAsyncClient {
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
@@ -82,7 +83,7 @@ final class BoundedClient extends MqttAsyncClient {
         }
     }
 
-    /** Follows the Fixed Headers (MQTT 5.0, 2.1.1) of what passes. One thread. */
+    /** Checks the length in each packet's Fixed Header (MQTT 5.0, 2.1.1). Not thread-safe. */
     private static final class Packets extends FilterInputStream {
         private int headerBytes;
         private int length;
@@ -95,7 +96,8 @@ final class BoundedClient extends MqttAsyncClient {
         }
 
         /**
-         * Paho's connecting thread waits for ever for a reader that has failed before it looked.
+         * Waits for Paho's connecting thread to finish. That thread would hang forever if the
+         * reader failed before the thread had seen it running.
          */
         private void awaitConnecting() throws IOException {
             if (connecting == null) {
@@ -146,7 +148,7 @@ final class BoundedClient extends MqttAsyncClient {
             length |= (next & 0x7F) << 7 * (headerBytes - 2);
             if (headerBytes > 5 || length > MAX_BYTES) {
                 throw new IOException(
-                        "it sends no MQTT, or a packet of more than "
+                        "received data that is not MQTT, or a packet of more than "
                                 + MAX_BYTES
                                 + " bytes, a sixteenth of the heap");
             }

@@ -17,7 +17,7 @@ import org.eclipse.paho.mqttv5.common.MqttException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records to topics of another MQTT broker. */
+/** Publishes records to a remote MQTT broker. */
 final class MqttSink implements SinkConnector {
     @Override
     public String name() {
@@ -26,14 +26,15 @@ final class MqttSink implements SinkConnector {
 
     @Override
     public String description() {
-        return "records to topics of another MQTT broker";
+        return "Publishes records to topics of another MQTT broker.";
     }
 
     @Override
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Remote.settings());
         settings.add(
-                Setting.text(Remote.QOS, "1: at least once; 2: exactly once on the wire")
+                Setting.text(Remote.QOS, "The QoS of published messages: 1 (at least once) or 2 (exactly once "
+                        + "on the wire).")
                         .oneOf("1", "2")
                         .orElse("1")
                         .in("Messages"));

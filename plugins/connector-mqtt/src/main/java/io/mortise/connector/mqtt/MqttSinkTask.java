@@ -29,14 +29,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Publishes, and waits until all of a batch is acknowledged. */
+/** Publishes a batch of records and waits until all of them are acknowledged. */
 final class MqttSinkTask implements SinkTask {
     private static final int IN_FLIGHT = 10;
 
-    /** What a Topic Alias, which the client may add, makes a packet longer by at most. */
+    /** The maximum number of bytes by which the client's Topic Alias can enlarge a packet. */
     private static final int ALIAS_BYTES = 5;
 
-    /** Not authorized, Topic Name invalid, Packet too large, Payload format invalid. */
+    /**
+     * The Reason Codes that reject a record: Not authorized, Topic Name invalid, Packet too large
+     * and Payload format invalid.
+     */
     private static final Set<Integer> UNFIT = Set.of(0x87, 0x90, 0x95, 0x99);
 
     private final Settings settings;
@@ -46,7 +49,10 @@ final class MqttSinkTask implements SinkTask {
     private int windowSize;
     private long maxPacketBytes;
 
-    /** Whether the last batch failed; the next goes one by one, so that no refusal is missed. */
+    /**
+     * True if the last batch failed. The next batch is then sent one message at a time, so that no
+     * refusal is missed.
+     */
     private boolean failed;
 
     private record Outgoing(SinkRecord record, String topic) {}
@@ -131,7 +137,7 @@ final class MqttSinkTask implements SinkTask {
         rejected.add(record);
     }
 
-    /** Empties the window: each message is acknowledged or rejected. */
+    /** Publishes the window until each of its messages is acknowledged or rejected. */
     private void publish(List<Outgoing> window, List<RejectedRecord> rejected)
             throws MqttException, RejectedRecordException {
         while (!window.isEmpty()) {
@@ -140,12 +146,15 @@ final class MqttSinkTask implements SinkTask {
                 tokens.add(client.publish(each.topic(), message(each.record())));
             }
             if (awaitRefusals(tokens, window, rejected)) {
-                connect(); // some brokers end the connection behind a refusal
+                connect(); // some brokers close the connection after a refusal
             }
         }
     }
 
-    /** Takes what is answered out of the window; true if any was refused. */
+    /**
+     * Waits for responses and removes the answered messages from the window. Returns true if any
+     * was rejected.
+     */
     private boolean awaitRefusals(
             List<IMqttToken> tokens, List<Outgoing> window, List<RejectedRecord> rejected)
             throws MqttException, RejectedRecordException {
@@ -181,7 +190,7 @@ final class MqttSinkTask implements SinkTask {
     private @Nullable String fault(SinkRecord record, String topic) throws MqttException {
         if (!MqttStrings.isTopicName(topic)
                 || (record.key() != null && MqttStrings.decode(record.key()) == null)) {
-            return "has a key of which no MQTT topic can be made";
+            return "has a key that cannot be converted to an MQTT topic";
         }
         MqttMessage message;
         try {

@@ -13,7 +13,7 @@ import io.mortise.spi.connector.TaskContext;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages of another MQTT broker. */
+/** Receives messages from a remote MQTT broker. */
 final class MqttSource implements SourceConnector {
     static final String FILTER = "filter";
     static final String EXPIRY = "session.expiry.seconds";
@@ -25,20 +25,21 @@ final class MqttSource implements SourceConnector {
 
     @Override
     public String description() {
-        return "messages of another MQTT broker";
+        return "Receives messages from another MQTT broker.";
     }
 
     @Override
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Remote.settings());
         settings.add(
-                Setting.text(FILTER, "Topic Filter behind remote.prefix")
+                Setting.text(FILTER, "The Topic Filter to subscribe to, appended to remote.prefix.")
                         .orElse("#")
                         .in("Messages"));
         settings.add(
                 Setting.integer(
                                 EXPIRY,
-                                "how long the other broker keeps messages while we are away")
+                                "How long the remote broker keeps messages while the "
+                                        + "connector is disconnected.")
                         .between(1, 4_294_967_295L)
                         .orElse("604800")
                         .in("Messages"));
@@ -55,7 +56,7 @@ final class MqttSource implements SourceConnector {
         return Guarantee.AT_LEAST_ONCE;
     }
 
-    /** They share a subscription. */
+    /** Uses the maximum number of tasks, which use one shared subscription. */
     @Override
     public int tasks(Settings settings, int most) {
         return most;

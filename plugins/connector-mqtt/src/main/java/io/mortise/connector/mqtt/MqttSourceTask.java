@@ -31,13 +31,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Has a session at the other broker, and acknowledges what is in topics here. */
+/** Keeps a session on the remote broker, and acknowledges messages after they are committed. */
 final class MqttSourceTask implements SourceTask {
     private static final int MOST = 1_000;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
     private static final long WAIT_MILLIS = 500;
 
-    /** At QoS 2 the client takes a message over (PUBREC) before it is durable here. */
+    /** QoS 2 is not used, because the client would send PUBREC before the message is durable. */
     private static final int QOS = 1;
 
     private final Settings settings;
@@ -161,7 +161,8 @@ final class MqttSourceTask implements SourceTask {
     public void committed(List<SourceRecord> records) throws Exception {
         Connection open = connection;
         if (open != null) {
-            // In their order [MQTT-4.6.0-2], up to the first that the broker did not take.
+            // Acknowledge in arrival order [MQTT-4.6.0-2], up to the first message that was not
+            // committed.
             int left = records.size();
             for (Arrived each : polled) {
                 if (!isOurs(each.message()) && left-- == 0) {
@@ -200,7 +201,7 @@ final class MqttSourceTask implements SourceTask {
         stop();
     }
 
-    /** One life of the client, with what has arrived and was not asked for. */
+    /** One client connection and the messages that it has received but that are not yet polled. */
     private static final class Connection implements MqttCallback {
         final MqttAsyncClient client;
         final BlockingQueue<Arrived> arrived = new ArrayBlockingQueue<>(2 * MOST);
@@ -212,7 +213,7 @@ final class MqttSourceTask implements SourceTask {
             this.client = client;
         }
 
-        /** Waits while the queue is full, and with it the other broker. */
+        /** Blocks while the queue is full, which applies backpressure to the remote broker. */
         @Override
         public void messageArrived(String topic, MqttMessage message) throws Exception {
             var next = new Arrived(topic, message);

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.regex.Pattern;
 
-/** What MQTT takes as text (MQTT 5.0, 1.5.4); anything else ends the connection. */
+/** Validates MQTT strings (MQTT 5.0, 1.5.4). Sending an invalid string closes the connection. */
 final class MqttStrings {
     static final int MAX_BYTES = 65_535;
 
@@ -27,7 +27,7 @@ final class MqttStrings {
         return !text.isEmpty() && !text.contains("#") && !text.contains("+") && isText(text);
     }
 
-    /** Null if the bytes are no such text. */
+    /** Decodes the bytes, or returns null if they are not a valid MQTT string. */
     static @Nullable String decode(byte[] bytes) {
         try {
             String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

@@ -16,17 +16,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Properties of messages and headers of records, both ways, as in docs/mapping.md. */
+/** Maps between MQTT message properties and record headers. See docs/mapping.md. */
 final class PropertyMapping {
     private static final String ESCAPE = "user.";
 
-    /** Names that mean something else on a record; a User Property of that name is escaped. */
+    /** Reserved record header names. A User Property with such a name is escaped. */
     private static final Pattern TAKEN =
             Pattern.compile("(user\\.)*(content-type|reply-to|correlation-id|m\\..*)");
 
     private PropertyMapping() {}
 
-    /** The list is the caller's. */
+    /** Converts properties to headers. The caller owns the returned list. */
     static List<Header> headers(@Nullable MqttProperties properties) {
         List<Header> headers = new ArrayList<>();
         if (properties == null) {

@@ -22,19 +22,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** The other broker: how to reach it, and what its errors mean. */
+/** Connection settings, client helpers and error classification for the remote MQTT broker. */
 final class Remote {
     static final String QOS = "qos";
     static final String LOCAL = "local.prefix";
     static final String REMOTE = "remote.prefix";
     static final String BRIDGE = "bridge.name";
 
-    /** User property and record header that says which bridge has carried a message. */
+    /** The User Property and record header that names the bridge that forwarded a message. */
     static final String CARRIED = "mortise-bridge";
 
     private static final int PATIENCE_SECONDS = 20;
 
-    /** Bad user name or password, not authorised, bad authentication method, packet too large. */
+    /**
+     * The Reason Codes of permanent failures: bad user name or password, not authorized, bad
+     * authentication method and packet too large.
+     */
     private static final Set<Integer> LASTING = Set.of(0x86, 0x87, 0x8C, 0x95, 4, 5);
 
     private Remote() {}
@@ -43,18 +46,20 @@ final class Remote {
         return List.of(
                 Setting.text("url", "tcp://HOST:1883 or ssl://HOST:8883").need().in("Connection"),
                 TrustedCertificates.SETTING,
-                Setting.text("username", "of the other broker").in("Connection"),
-                Setting.text("password", "of that user").hidden().in("Connection"),
+                Setting.text("username", "The user name on the remote broker.").in("Connection"),
+                Setting.text("password", "The user's password.").hidden().in("Connection"),
                 Setting.text(
                                 "client.id",
-                                "the task's number is appended; by default made of the connector's"
-                                        + " name and the broker's id")
+                                "The Client Identifier, to which the task number is "
+                                        + "appended. By default it is derived from the "
+                                        + "connector name and the broker id.")
                         .in("Connection"),
-                Setting.text(LOCAL, "what topics here begin with and topics there do not")
+                Setting.text(LOCAL, "The prefix that local topics have and remote topics do not.")
                         .in("Messages"),
-                Setting.text(REMOTE, "what topics there begin with and topics here do not")
+                Setting.text(REMOTE, "The prefix that remote topics have and local topics do not.")
                         .in("Messages"),
-                Setting.text(BRIDGE, "the same for two directions: nothing is carried back")
+                Setting.text(BRIDGE, "Set the same name on a sink and a source so that messages are not "
+                        + "forwarded back to their origin.")
                         .in("Messages"));
     }
 
@@ -84,9 +89,10 @@ final class Remote {
     }
 
     /**
-     * Waits for an acknowledgement. The client takes a negative one for success.
+     * Waits for an acknowledgement and checks it, because Paho treats a negative acknowledgement as
+     * success.
      *
-     * @return its Reason Code if that is a failure (MQTT 5.0, 2.4), otherwise 0
+     * @return the Reason Code if it indicates a failure (MQTT 5.0, 2.4), otherwise 0
      */
     static int refusal(IMqttToken token) throws MqttException {
         token.waitForCompletion(PATIENCE_SECONDS * 1_000L);
@@ -114,23 +120,25 @@ final class Remote {
         return new BoundedClient(settings.text("url"), id);
     }
 
-    /** Gives everything back, whatever state it is in. */
+    /** Disconnects the client and releases its resources, regardless of its state. */
     static void close(MqttAsyncClient client) {
         try {
             if (client.isConnected()) {
                 client.disconnectForcibly(0, 1_000, true);
             }
         } catch (MqttException gone) {
-            // it is closed below
+            // The client is closed below in any case.
         }
         try {
             client.close(true);
         } catch (MqttException gone) {
-            // nobody is there any more
+            // Ignored: the client is no longer used.
         }
     }
 
-    /** What the broker is to be told. */
+    /**
+     * Converts a client failure to the retriable or permanent exception to report to the broker.
+     */
     static Exception explain(MqttException failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         String message =

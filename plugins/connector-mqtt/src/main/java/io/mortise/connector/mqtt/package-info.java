@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Topics of another MQTT broker: sink and source. */
+/** Sink and source connectors for a remote MQTT broker. */
 @NullMarked
 package io.mortise.connector.mqtt;
 

@@ -11,16 +11,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Ends clients whose task ends. */
+/** Closes the Pulsar client of a task that stops. */
 final class Clients {
     private static final Logger LOG = LoggerFactory.getLogger(Clients.class);
     private static final int CLOSE_SECONDS = 5;
 
     private Clients() {}
 
-    /** With everything that it opened; what is on its way is given up. */
+    /** Closes a client with its producers and consumers. Messages in flight are abandoned. */
     static void close(PulsarClient client) {
-        try { // producers and consumers that are not closed reconnect, and keep its threads going
+        try { // open producers and consumers would reconnect and keep the client threads alive
             client.closeAsync().get(CLOSE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             shutDown(client);
@@ -34,7 +34,7 @@ final class Clients {
         try {
             client.shutdown();
         } catch (PulsarClientException e) {
-            LOG.debug("a client did not end in order: {}", e.getMessage());
+            LOG.debug("A Pulsar client did not shut down cleanly: {}", e.getMessage());
         }
     }
 }

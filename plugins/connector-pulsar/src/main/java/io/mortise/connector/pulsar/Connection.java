@@ -26,7 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** How to reach Pulsar, and what its failures mean. */
+/** Connection settings, client helpers and error classification for Pulsar. */
 final class Connection {
     private static final String GROUP = "Connection";
     private static final int PATIENCE_SECONDS = 20;
@@ -38,7 +38,7 @@ final class Connection {
                 Setting.text("service.url", "pulsar://HOST:PORT or pulsar+ssl://HOST:PORT.")
                         .need()
                         .in(GROUP),
-                Setting.text("auth.token", "Of a user of Pulsar.").hidden().in(GROUP),
+                Setting.text("auth.token", "The authentication token of a Pulsar user.").hidden().in(GROUP),
                 Setting.text("tls.trust.certs", "File with the certificates to trust, in PEM.")
                         .in(GROUP));
     }
@@ -57,7 +57,7 @@ final class Connection {
         return topic.startsWith("non-persistent://");
     }
 
-    /** Connects with the first request only. */
+    /** Creates a client, which does not connect until its first request. */
     static PulsarClient open(Settings settings) throws RetriableException {
         ClientBuilder builder =
                 PulsarClient.builder()
@@ -77,11 +77,11 @@ final class Connection {
         try {
             return builder.build();
         } catch (PulsarClientException e) {
-            throw translated("cannot begin", e);
+            throw translated("cannot create the Pulsar client", e);
         }
     }
 
-    /** Asks for a topic's partitions and makes none; one that is not there has none. */
+    /** Returns a topic's partitions without creating the topic; empty if it does not exist. */
     static List<String> partitions(PulsarClient client, String topic)
             throws RetriableException, InterruptedException {
         return answer(
@@ -98,13 +98,13 @@ final class Connection {
                                 }));
     }
 
-    /** Looks whether Pulsar answers for a topic, which need not be there. */
+    /** Checks that Pulsar responds to a lookup of the topic, which need not exist. */
     static void reach(PulsarClient client, String topic)
             throws RetriableException, InterruptedException {
         partitions(client, topic);
     }
 
-    /** Waits for an answer. */
+    /** Waits for a response, with a timeout. {@code what} is the prefix of the error message. */
     static <T> T answer(String what, Future<T> future)
             throws RetriableException, InterruptedException {
         try {
@@ -116,7 +116,11 @@ final class Connection {
         }
     }
 
-    /** A failure that another try may mend; throws one that an operator must mend. */
+    /**
+     * Returns a retriable exception for a transient failure.
+     *
+     * @throws RefusedException if an operator must fix the cause
+     */
     static RetriableException translated(String what, Throwable failure) {
         if (failure instanceof AuthenticationException
                 || failure instanceof AuthorizationException

@@ -11,9 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Names producers, whose sequence numbers are offsets. A topic that is made anew repeats offsets,
- * and Pulsar would drop its records. So a name holds offset and timestamp of the first record that
- * was sent under it, and another record there or before begins a new name. One thread.
+ * Assigns names to producers that use record offsets as sequence numbers. A recreated topic reuses
+ * offsets, so Pulsar would drop its records as duplicates. A name therefore contains the offset and
+ * timestamp of the first record sent under it, and a different record at or before that offset
+ * starts a new name. Not thread-safe.
  */
 final class ProducerNames {
     private final String connector;
@@ -36,7 +37,7 @@ final class ProducerNames {
                 });
     }
 
-    /** A new name is durable before it is returned. */
+    /** Returns the producer name for a record. A new name is durable before it is returned. */
     String of(SinkRecord record) {
         String origin = record.origin().equals(record.topic()) ? "" : record.origin() + "-";
         String partition = origin + record.topic() + "-" + record.partition();

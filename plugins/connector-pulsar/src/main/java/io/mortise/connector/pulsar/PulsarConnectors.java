@@ -7,7 +7,7 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** What this plugin offers. */
+/** The plugin's entry point, which provides the Pulsar sink and source. */
 public final class PulsarConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {

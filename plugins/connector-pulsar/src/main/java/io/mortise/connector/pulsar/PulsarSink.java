@@ -34,14 +34,14 @@ final class PulsarSink implements SinkConnector {
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Connection.settings());
         settings.add(
-                Setting.text("pulsar.topic", "Where records go; ${topic} is the record's topic.")
+                Setting.text("pulsar.topic", "The destination topic in Pulsar; ${topic} is the record's topic.")
                         .orElse(TOPIC));
         settings.add(
                 Setting.flag(
                                 "deduplication",
-                                "Pulsar drops what is sent again (brokerDeduplicationEnabled, or"
-                                        + " the namespace's policy): without it a failure may"
-                                        + " bring records twice.")
+                                "Set to true if Pulsar deduplicates messages "
+                                        + "(brokerDeduplicationEnabled or the namespace "
+                                        + "policy). Otherwise a failure may duplicate records.")
                         .orElse("false"));
         settings.add(UnsupportedHeaders.SETTING);
         return settings;
@@ -71,7 +71,10 @@ final class PulsarSink implements SinkConnector {
         return settings.flag("deduplication") ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE;
     }
 
-    /** Offsets are the sequence numbers then, and Pulsar drops a lower one as a repeat. */
+    /**
+     * With deduplication, offsets are sequence numbers, and Pulsar drops a lower one as a
+     * duplicate.
+     */
     @Override
     public boolean needsOffsetOrder(Settings settings) {
         return settings.flag("deduplication");

@@ -34,8 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends each partition's records by a producer of its own, whose name and sequence numbers say
- * which records they are: Pulsar can drop what is sent again.
+ * Sends the records of each partition with a separate producer. With deduplication, the producer
+ * name and sequence number identify a record, so Pulsar can drop duplicates.
  */
 final class PulsarSinkTask implements SinkTask {
     private static final int PENDING = 10_000;
@@ -53,7 +53,9 @@ final class PulsarSinkTask implements SinkTask {
     /** The number of records of the current batch that were acknowledged or rejected. */
     private int completed;
 
-    /** Dead letters of several origins may lie in one partition. */
+    /**
+     * Identifies a producer. One dead-letter partition may hold records of several origin topics.
+     */
     private record Route(String origin, int partition, String producerName) {}
 
     PulsarSinkTask(TaskContext context) {
@@ -90,7 +92,8 @@ final class PulsarSinkTask implements SinkTask {
             return known;
         }
         String topic = target(route.origin());
-        // No time-out: a message that timed out while later ones arrived would count as a repeat.
+        // No send timeout: if a message timed out while later ones arrived, Pulsar would drop its
+        // retry as a duplicate.
         ProducerBuilder<byte[]> builder =
                 Objects.requireNonNull(client, "put before start")
                         .newProducer(Schema.BYTES)
@@ -100,7 +103,7 @@ final class PulsarSinkTask implements SinkTask {
                         .blockIfQueueFull(true)
                         .sendTimeout(0, TimeUnit.SECONDS);
         if (names != null) {
-            // Pulsar drops a whole batch whose first message is a repeat.
+            // Pulsar drops a whole batch whose first message is a duplicate.
             builder.producerName(route.producerName()).enableBatching(false);
         }
         Producer<byte[]> made = Connection.answer("cannot send to " + topic, builder.createAsync());
@@ -129,8 +132,8 @@ final class PulsarSinkTask implements SinkTask {
                 reject(record, String.valueOf(e.getMessage()), rejections);
                 continue;
             }
-            // One that may be too large travels alone: behind a later one it would count as a
-            // repeat.
+            // A message that may be too large is sent alone: if it were retried after a later one,
+            // Pulsar would drop it as a duplicate.
             boolean alone = size(record) > largestTakenBytes;
             if (alone) {
                 await(sent, rejections);
@@ -216,9 +219,11 @@ final class PulsarSinkTask implements SinkTask {
         }
     }
 
-    /** A record on its way. */
+    /** A record in flight. */
     private record Sent(SinkRecord record, CompletableFuture<MessageId> answer) {
-        /** Why Pulsar will never take it; null if it has it. */
+        /**
+         * Waits for the response. Returns the reason for a permanent rejection, or null on success.
+         */
         @Nullable String refused() throws RetriableException, InterruptedException {
             try {
                 Connection.answer("cannot send", answer);

@@ -17,7 +17,7 @@ import org.apache.pulsar.client.api.PulsarClient;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Brings the messages of topics of Pulsar. */
+/** Reads messages from Pulsar topics. */
 final class PulsarSource implements SourceConnector {
     @Override
     public String name() {
@@ -26,7 +26,7 @@ final class PulsarSource implements SourceConnector {
 
     @Override
     public String description() {
-        return "Brings messages of Apache Pulsar's topics.";
+        return "Reads messages from Apache Pulsar topics.";
     }
 
     @Override
@@ -40,15 +40,16 @@ final class PulsarSource implements SourceConnector {
         settings.add(
                 Setting.text(
                                 "topic",
-                                "Where messages go; ${topic} is the last part of the name of"
-                                        + " Pulsar's topic.")
+                                "The destination topic; ${topic} is the last part of "
+                                        + "the Pulsar topic name.")
                         .orElse("${topic}"));
         settings.add(
                 Setting.text(
                         "subscription",
-                        "Durable, in Pulsar; default: the connector's name and the broker's id."));
+                        "The name of the durable Pulsar subscription. Default: the "
+                                + "connector name and the broker id."));
         settings.add(
-                Setting.integer("prefetch", "Messages of each partition that are held in memory.")
+                Setting.integer("prefetch", "The number of messages per partition to buffer in memory.")
                         .between(1, 10_000)
                         .orElse("500"));
         settings.add(

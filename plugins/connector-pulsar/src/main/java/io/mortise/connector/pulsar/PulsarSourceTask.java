@@ -34,9 +34,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads partitions of Pulsar's topics, each by a consumer of a durable subscription that is
- * acknowledged when the messages are committed. What Pulsar delivers again is known by its position
- * and left out.
+ * Reads partitions of Pulsar topics, each with a consumer on a durable subscription. Messages are
+ * acknowledged after they are committed. Redelivered messages are recognized by their position and
+ * skipped.
  */
 final class PulsarSourceTask implements SourceTask {
     private static final int BATCH = 1_000;
@@ -51,7 +51,10 @@ final class PulsarSourceTask implements SourceTask {
     private final Map<String, MessageId> done = new HashMap<>();
     private @Nullable PulsarClient client;
 
-    /** One for each client: a late message of an earlier one would hide all before it. */
+    /**
+     * The received messages. Each client gets a new queue, because a late message from an earlier
+     * client would cause all messages before it to be skipped.
+     */
     private BlockingQueue<Received> received = new ArrayBlockingQueue<>(RECEIVED);
 
     /** The bytes that are free in {@link #received}. */
@@ -93,7 +96,10 @@ final class PulsarSourceTask implements SourceTask {
         }
     }
 
-    /** The partitions of all topics; fails while Pulsar is away, which consumers do not tell. */
+    /**
+     * Returns the partitions of all topics. Fails while Pulsar is unreachable, which consumers do
+     * not report.
+     */
     private List<String> lookUp(PulsarClient from) throws RetriableException, InterruptedException {
         lookedNanos = context.plugin().clock().nanoTime();
         List<String> found = new ArrayList<>();
@@ -136,7 +142,7 @@ final class PulsarSourceTask implements SourceTask {
                         .subscribeAsync());
     }
 
-    /** Holds the client's thread up while the broker takes nothing. */
+    /** Queues a message, blocking the client's listener thread while the queue is full. */
     private static void receive(BlockingQueue<Received> to, Semaphore room, Received message) {
         try {
             room.acquire(message.bytes());
@@ -187,7 +193,10 @@ final class PulsarSourceTask implements SourceTask {
                         : new SourcePosition(received.partition(), text(message.getMessageId())));
     }
 
-    /** {@code orders} of {@code persistent://public/default/orders-partition-2}. */
+    /**
+     * Returns the short topic name, for example {@code orders} for {@code
+     * persistent://public/default/orders-partition-2}.
+     */
     static String shortName(String partition) {
         return partition
                 .substring(partition.lastIndexOf('/') + 1)

@@ -7,8 +7,8 @@ import org.apache.pulsar.client.api.MessageRouter;
 import org.apache.pulsar.client.api.TopicMetadata;
 
 /**
- * Places keys as Pulsar's Java client does, and records without a key by their partition here.
- * Pulsar only drops a repeat that reaches the same partition.
+ * Routes keyed records as Pulsar's Java client does, and records without a key by their source
+ * partition. Routing must be stable because Pulsar detects duplicates only within a partition.
  */
 record StableRouter(int sourcePartition) implements MessageRouter {
     @Override

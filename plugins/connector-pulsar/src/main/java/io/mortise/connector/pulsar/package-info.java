@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Apache Pulsar: records to its topics and back. */
+/** Sink and source connectors for Apache Pulsar. */
 @NullMarked
 package io.mortise.connector.pulsar;
 

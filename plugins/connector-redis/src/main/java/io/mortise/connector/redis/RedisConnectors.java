@@ -10,7 +10,7 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** What this plugin offers. */
+/** The plugin's entry point, which provides the Redis sink and the stream and channel sources. */
 public final class RedisConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {

@@ -141,7 +141,7 @@ class RedisRecordsTest {
         assertThat(server.ask(Command.GET, "of:a b:" + topic)).isEqualTo("{\"id\":\"a b\"}");
         topic += "l";
         assertThat(carry(Map.of("redis.type", "list"), "k", "a", "k", "a", "k", null))
-                .containsExactly("2: it has no value, which a list does not take");
+                .containsExactly("2: it has no value, which a list requires");
         assertThat(server.ask(Command.LRANGE, topic, "0", "-1")).isEqualTo(List.of("a", "a"));
         topic += "s";
         assertThat(carry(Map.of("redis.type", "set"), "k", "a", "k", "a")).isEmpty();

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Reads RESP2 strictly, so that garbage breaks the connection and nothing else. Jedis takes any
- * bytes for digits and allocates as much as they say.
+ * A connection that parses RESP2 strictly, so that invalid input only breaks the connection.
+ * Jedis's own parser treats any bytes as the digits of a length and allocates that much memory.
  */
 final class CheckedConnection extends Connection {
     private static final int LONGEST_LINE = 16 << 10;
@@ -64,7 +64,7 @@ final class CheckedConnection extends Connection {
         };
     }
 
-    /** Memory grows with the bytes that come, not with the length that is announced. */
+    /** Reads a bulk string. Memory use grows with the bytes received, not the declared length. */
     private static byte @Nullable [] bulk(RedisInputStream in, int length, Budget budget) {
         if (length < 0) {
             return null;
@@ -133,7 +133,7 @@ final class CheckedConnection extends Connection {
     }
 
     private static JedisConnectionException garbage() {
-        return new JedisConnectionException("the answer is not in the protocol of Redis");
+        return new JedisConnectionException("the reply is not valid in the Redis protocol");
     }
 
     /** The memory that one reply may use. */

@@ -31,11 +31,11 @@ import java.util.Set;
 
 import javax.net.ssl.SSLParameters;
 
-/** One connection. Commands are sent when an answer is asked for, many at once. */
+/** A connection to Redis. Commands are pipelined and flushed when a reply is requested. */
 public final class RedisClient implements AutoCloseable {
     public static final String GROUP = "Connection";
 
-    /** Secret as a whole, because a password may be in it. */
+    /** The connection URI. The whole value is secret because it may contain a password. */
     public static final Setting ADDRESS =
             Setting.text(
                             "connection.uri",
@@ -51,7 +51,7 @@ public final class RedisClient implements AutoCloseable {
     private static final int MAX_POLL_MESSAGES = 10_000;
     private static final int MAX_POLL_BYTES = 4 << 20;
 
-    /** With which errors begin that pass. */
+    /** The prefixes of transient Redis errors. */
     private static final Set<String> PASSING =
             Set.of(
                     "LOADING",
@@ -73,7 +73,7 @@ public final class RedisClient implements AutoCloseable {
         this.connection = connection;
     }
 
-    /** Looks at the address without using it. */
+    /** Validates the connection settings without connecting. */
     public static List<SettingFault> faults(Settings settings) {
         URI uri = address(settings);
         return uri == null
@@ -88,12 +88,12 @@ public final class RedisClient implements AutoCloseable {
                     JedisURIHelper.isRedisScheme(uri) || JedisURIHelper.isRedisSSLScheme(uri);
             JedisURIHelper.getDBIndex(uri);
             return known && uri.getHost() != null ? uri : null;
-        } catch (IllegalArgumentException e) { // which may show the password
+        } catch (IllegalArgumentException e) { // its message may contain the password
             return null;
         }
     }
 
-    /** Connects. */
+    /** Connects to the Redis server named in the task's settings. */
     public static RedisClient open(TaskContext context) throws RetriableException {
         URI uri = address(context.settings());
         if (uri == null) {
@@ -134,7 +134,7 @@ public final class RedisClient implements AutoCloseable {
         }
     }
 
-    /** Queues a command; its answer is among those of {@link #answers}. */
+    /** Queues a command. {@link #answers} returns its reply. */
     public void send(Command command, byte[]... arguments) throws RetriableException {
         try {
             connection.sendCommand(command, arguments);
@@ -145,8 +145,8 @@ public final class RedisClient implements AutoCloseable {
     }
 
     /**
-     * Waits for the answers to all that was sent: bytes, {@link Long}, lists of such, null, and
-     * {@link JedisDataException} for what was refused.
+     * Waits for the replies to all queued commands. Each reply is a byte array, a {@link Long}, a
+     * list of replies, null, or a {@link JedisDataException} for an error.
      */
     public List<Object> answers() throws RetriableException {
         int count = unanswered;
@@ -154,7 +154,7 @@ public final class RedisClient implements AutoCloseable {
         try {
             return connection.getMany(count);
         } catch (JedisException e) {
-            throw translated("the connection broke", e);
+            throw translated("the connection to Redis failed", e);
         }
     }
 
@@ -164,7 +164,9 @@ public final class RedisClient implements AutoCloseable {
         return checked(answers().getLast());
     }
 
-    /** From now on there are {@link #messages} and no answers. */
+    /**
+     * Subscribes to a channel or pattern. Afterwards, only {@link #messages} may be used to read.
+     */
     public void subscribe(String channel, boolean pattern) throws RetriableException {
         try {
             connection.sendCommand(
@@ -175,10 +177,11 @@ public final class RedisClient implements AutoCloseable {
     }
 
     /**
-     * What has come until now. It sends a PING and reads up to its answer, and so never waits in
-     * the middle of a message.
+     * Returns the next batch of messages received so far. Sends a PING and reads at most up to its
+     * reply, so it never blocks in the middle of a message.
      *
-     * @return each with its kind, as "message", then channel and payload at the end
+     * @return the messages, each a list that starts with its kind, such as "message", and ends with
+     *     the channel and the payload
      */
     public List<List<?>> messages() throws RetriableException {
         try {
@@ -201,14 +204,14 @@ public final class RedisClient implements AutoCloseable {
             }
             return messages;
         } catch (JedisException e) {
-            throw translated("the subscription broke", e);
+            throw translated("the Redis subscription failed", e);
         }
     }
 
-    /** The answer, if it is no refusal. */
+    /** Returns the reply, or throws if it is an error. */
     public static @Nullable Object checked(@Nullable Object answer) throws RetriableException {
         if (answer instanceof JedisDataException refused) {
-            throw translated("Redis refuses", refused);
+            throw translated("Redis rejected a command", refused);
         }
         return answer;
     }
@@ -240,7 +243,7 @@ public final class RedisClient implements AutoCloseable {
         try {
             connection.close();
         } catch (JedisException e) {
-            // it was broken before
+            // The connection was already broken.
         }
     }
 }

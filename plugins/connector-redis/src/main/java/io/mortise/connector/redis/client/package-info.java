@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** One connection to a server, and what its errors mean. */
+/** The connection to a Redis server, and the classification of its errors. */
 @NullMarked
 package io.mortise.connector.redis.client;
 

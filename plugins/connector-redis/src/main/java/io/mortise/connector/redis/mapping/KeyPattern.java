@@ -18,18 +18,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** The name of a key, in which {@code ${topic}}, {@code ${key}} and {@code ${value.a.b}} stand. */
+/**
+ * A key name template with the placeholders {@code ${topic}}, {@code ${key}} and {@code
+ * ${value.a.b}}.
+ */
 final class KeyPattern {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^}]*)}");
     private static final String OF_THE_VALUE = "value.";
 
-    /** Literal text and references in turns. */
+    /** Alternating literal text and placeholder names. */
     private final List<String> parts = new ArrayList<>();
 
     /**
-     * A pattern.
+     * Parses a pattern.
      *
-     * @throws IllegalArgumentException it refers to something unknown, with the reason
+     * @throws IllegalArgumentException if the pattern contains an unknown placeholder
      */
     KeyPattern(String text) {
         Matcher reference = REFERENCE.matcher(text);
@@ -38,7 +41,7 @@ final class KeyPattern {
             String name = reference.group(1);
             if (!name.equals("topic") && !name.equals("key") && !name.startsWith(OF_THE_VALUE)) {
                 throw new IllegalArgumentException(
-                        "knows ${topic}, ${key} and ${value.FIELD}, not ${" + name + "}");
+                        "supports ${topic}, ${key} and ${value.FIELD}, not ${" + name + "}");
             }
             parts.add(text.substring(end, reference.start()));
             parts.add(name);

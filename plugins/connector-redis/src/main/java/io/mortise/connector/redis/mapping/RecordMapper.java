@@ -20,9 +20,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records to commands, as the settings say. */
+/** Converts records to Redis commands according to the sink's settings. */
 public final class RecordMapper {
-    /** Of a stream's entry whose record is no object. */
+    /** The stream entry field that holds the whole value if it is not a non-empty JSON object. */
     private static final String WHOLE = "value";
 
     private final String type;
@@ -38,7 +38,7 @@ public final class RecordMapper {
         this.expire = settings.integer(SinkSettings.EXPIRE);
     }
 
-    /** Of keys that a record is added to, as Redis names it; null: of none. */
+    /** Returns the Redis type that an existing key must have, or null if any type is acceptable. */
     public @Nullable String keyType() {
         return type.equals(SinkSettings.STRING) || type.equals(SinkSettings.CHANNEL) ? null : type;
     }
@@ -58,7 +58,9 @@ public final class RecordMapper {
         }
     }
 
-    /** Never fails: what cannot be written says why. */
+    /**
+     * Converts a record. If it cannot be written, the result holds the reason; nothing is thrown.
+     */
     public Write map(SinkRecord source) {
         try {
             Value value = source.value() == null ? null : new Value(source.value());
@@ -91,7 +93,7 @@ public final class RecordMapper {
         if (type.equals(SinkSettings.HASH) || type.equals(SinkSettings.STRING)) {
             return new Step(Command.DEL, key);
         }
-        throw new RecordMappingException("it has no value, which a " + type + " does not take");
+        throw new RecordMappingException("it has no value, which a " + type + " requires");
     }
 
     private void add(byte[] key, Value value, List<String> removed, List<Step> steps)
@@ -126,7 +128,7 @@ public final class RecordMapper {
         return arguments.toArray(byte[][]::new);
     }
 
-    /** Null if it is something else: a stream takes whatever there is. */
+    /** Returns the value as a JSON object, or null if it is not one. A stream accepts any value. */
     private static @Nullable JsonNode object(Value value) {
         try {
             JsonNode json = value.json();

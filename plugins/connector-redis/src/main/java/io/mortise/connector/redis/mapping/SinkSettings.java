@@ -35,33 +35,34 @@ public final class SinkSettings {
                 TrustedCertificates.SETTING,
                 Setting.text(
                                 TYPE,
-                                "What records become: entries of a stream, a hash of fields, a"
-                                        + " string, elements of a list or a set, or messages of a"
-                                        + " channel.")
+                                "How records are written: as stream entries, hashes, "
+                                        + "strings, list or set elements, or channel messages.")
                         .oneOf(STREAM, HASH, STRING, LIST, SET, CHANNEL)
                         .orElse(STREAM)
                         .in(WHERE),
                 Setting.text(
                                 KEY,
-                                "Name of the key or channel, in which ${topic}, ${key} and"
-                                    + " ${value.FIELD} stand for those of the record. By default"
-                                    + " ${topic}:${key} for hashes and strings, else ${topic}.")
+                                "The key or channel name, in which ${topic}, ${key} "
+                                        + "and ${value.FIELD} are replaced from the record. "
+                                        + "Default: ${topic}:${key} for hashes and strings, "
+                                        + "otherwise ${topic}.")
                         .in(WHERE),
                 Setting.integer(
                                 LENGTH,
-                                "About how many entries a stream keeps; 0: all. Redis forgets the"
-                                        + " oldest.")
+                                "The approximate maximum length of a stream, or 0 for"
+                                        + " no limit. Redis trims the oldest entries.")
                         .between(0, Long.MAX_VALUE)
                         .orElse("0")
                         .onlyIf(TYPE + "=" + STREAM)
                         .in(WHERE),
-                Setting.integer(EXPIRE, "Seconds after its last record that a key goes; 0: never.")
+                Setting.integer(EXPIRE, "The seconds after its last write at which a key expires, or 0 for "
+                        + "never.")
                         .between(0, Integer.MAX_VALUE)
                         .orElse("0")
                         .in(WHERE));
     }
 
-    /** What does not go together. */
+    /** Validates the sink's settings and their combinations. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(RedisClient.faults(settings));
         try {
@@ -71,7 +72,7 @@ public final class SinkSettings {
         }
         if (settings.text(TYPE).equals(CHANNEL) && settings.integer(EXPIRE) > 0) {
             faults.add(
-                    new SettingFault(EXPIRE, "has no meaning for a channel, which keeps nothing"));
+                    new SettingFault(EXPIRE, "does not apply to a channel, which stores no messages"));
         }
         return faults;
     }

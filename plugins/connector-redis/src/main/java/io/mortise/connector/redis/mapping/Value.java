@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 
-/** A record's value, read as JSON when somebody asks for what is in it. */
+/** A record's value, which is parsed as JSON on first use. */
 final class Value {
     private final byte[] bytes;
     private @Nullable JsonNode read;
@@ -40,7 +40,7 @@ final class Value {
         return read;
     }
 
-    /** Text as it is, everything else as JSON. */
+    /** Encodes a JSON string as its text, and any other value as JSON. */
     static byte[] bytes(JsonNode value) throws RecordMappingException {
         return encode(VerbatimJson.text(value));
     }

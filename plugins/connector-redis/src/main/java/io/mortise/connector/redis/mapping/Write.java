@@ -20,19 +20,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What becomes of one record.
+ * The Redis commands for one record, or the reason why it is rejected.
  *
- * @param key that must be of the sink's type or absent; null: whatever it is
- * @param unfit why it can never be written; null: it may be
+ * @param key the key that must have the sink's type or not exist; null if no check is needed
+ * @param unfit the reason why the record can never be written, or null if it can be
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record Write(
         SinkRecord source, byte @Nullable [] key, List<Step> steps, @Nullable String unfit) {
     /** One command. */
     @SuppressWarnings("ArrayRecordComponent")
     public record Step(Command command, byte[]... arguments) {}
 
-    /** It has been found not to fit. */
+    /** Returns a write that rejects the same record for the given reason. */
     public Write refused(String why) {
         return new Write(source, null, List.of(), why);
     }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Records to commands; pure. */
+/** Converts records to Redis commands, without any I/O. */
 @NullMarked
 package io.mortise.connector.redis.mapping;
 

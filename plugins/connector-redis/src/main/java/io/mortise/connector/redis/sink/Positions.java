@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The next offset per partition, in a hash beside the data. A key for each partition has the epoch
- * of the last task that began; it is watched, so that an earlier one writes nothing more.
+ * Stores the next offset of each partition in a Redis hash. One key per partition holds the epoch
+ * of the latest task. Transactions WATCH that key, which fences earlier tasks.
  */
 final class Positions {
     private static final String PREFIX = "mortise:";
@@ -36,7 +36,7 @@ final class Positions {
         this.offsets = bytes(PREFIX + "offsets:" + context.qualifiedName());
     }
 
-    /** Where each of the connector's partitions goes on. */
+    /** Returns the next offset of each of the connector's partitions. */
     Map<SinkPartition, Long> read() throws RetriableException {
         Map<SinkPartition, Long> next = new HashMap<>();
         List<?> fields = (List<?>) client.ask(Command.HGETALL, offsets);
@@ -52,9 +52,10 @@ final class Positions {
     }
 
     /**
-     * Has the next transaction fail if a later task begins before it ends.
+     * Watches the epoch keys, so that the next transaction fails if a later task starts before it
+     * commits.
      *
-     * @throws RefusedException one has begun
+     * @throws RefusedException if a later task has already started
      */
     void watch(Collection<SinkPartition> partitions) throws RetriableException {
         if (partitions.isEmpty()) {
@@ -68,19 +69,19 @@ final class Positions {
                         Reason.FENCED_EPOCH,
                         "a later task of connector "
                                 + context.connector()
-                                + " has gone on in its place");
+                                + " has taken over");
             }
         }
     }
 
-    /** Queues that partitions are this task's. */
+    /** Queues commands that set the epoch of the partitions to this task's epoch. */
     void claim(Collection<SinkPartition> partitions) throws RetriableException {
         for (SinkPartition partition : partitions) {
             client.send(Command.SET, epoch(partition), bytes(context.epoch()));
         }
     }
 
-    /** Queues where to go on. */
+    /** Queues commands that store the next offsets. */
     void move(Map<SinkPartition, Long> next) throws RetriableException {
         for (var entry : next.entrySet()) {
             client.send(

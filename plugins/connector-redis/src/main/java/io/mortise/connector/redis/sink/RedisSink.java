@@ -19,7 +19,7 @@ import redis.clients.jedis.Protocol.Command;
 
 import java.util.List;
 
-/** Topics to streams, hashes, strings, lists, sets and channels. */
+/** Writes records to Redis streams, hashes, strings, lists, sets and channels. */
 public final class RedisSink implements SinkConnector {
     @Override
     public String name() {

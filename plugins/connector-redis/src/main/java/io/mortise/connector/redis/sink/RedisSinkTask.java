@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Writes batches of records, each in one transaction with the positions behind it. */
+/** Writes each batch of records in one transaction, together with the positions after it. */
 final class RedisSinkTask implements SinkTask {
     private static final int ATTEMPTS = 5;
 
@@ -122,11 +122,11 @@ final class RedisSinkTask implements SinkTask {
         return Objects.requireNonNull(guard, "the task is not started");
     }
 
-    /** What is written together. */
+    /** The writes and next offsets of one transaction, and the records that were rejected. */
     private record Batch(
             List<Write> writes, Map<SinkPartition, Long> next, List<RejectedRecord> rejected) {}
 
-    /** All, or if nothing is tolerated those before the first that does not fit. */
+    /** Builds a batch. Unless errors are tolerated, it ends before the first rejected record. */
     private Batch batch(List<Write> writes) {
         var batch = new Batch(new ArrayList<>(), new HashMap<>(), new ArrayList<>());
         for (Write write : writes) {
@@ -144,7 +144,10 @@ final class RedisSinkTask implements SinkTask {
         return batch;
     }
 
-    /** A transaction goes on behind a command that fails, so this is looked at before. */
+    /**
+     * Rejects writes to keys of the wrong type. The check must come first, because a Redis
+     * transaction continues after a failed command.
+     */
     private void checkTypes(RedisClient open, List<Write> writes) throws RetriableException {
         String wanted = mapper.keyType();
         Map<ByteBuffer, Integer> keys = new LinkedHashMap<>();
@@ -179,7 +182,7 @@ final class RedisSinkTask implements SinkTask {
         }
     }
 
-    /** False if it is to be tried again. */
+    /** Writes a batch. Returns false if a watched key changed and the write must be retried. */
     private boolean write(RedisClient open, Positions kept, Batch batch, Rejections rejections)
             throws RetriableException {
         open.send(Command.MULTI);
@@ -203,7 +206,7 @@ final class RedisSinkTask implements SinkTask {
                         new RejectedRecord(sent.get(i).source(), String.valueOf(e.getMessage())));
             }
         }
-        if (!refused.isEmpty()) { // its key was replaced a moment ago
+        if (!refused.isEmpty()) { // the key was replaced after the type check
             if (!tolerant) {
                 throw new RefusedException(Reason.INVALID_REQUEST, describe(refused.getFirst()));
             }
@@ -212,19 +215,19 @@ final class RedisSinkTask implements SinkTask {
         return true;
     }
 
-    /** Null if what is watched has changed. */
+    /** Executes the transaction and returns its replies, or null if a watched key has changed. */
     private static @Nullable List<?> execute(RedisClient open) throws RetriableException {
         open.send(Command.EXEC);
         List<Object> answers = open.answers();
         for (Object answer : answers) {
-            RedisClient.checked(answer); // the first says why there is no transaction
+            RedisClient.checked(answer); // the first error explains why EXEC failed
         }
         return (List<?>) answers.getLast();
     }
 
     private RetriableException contended() {
         return new RetriableException(
-                "other tasks of connector " + context.connector() + " begin all the time", null);
+                "other tasks of connector " + context.connector() + " keep starting and aborting this task's transactions", null);
     }
 
     private static String describe(RejectedRecord rejected) {
@@ -237,8 +240,8 @@ final class RedisSinkTask implements SinkTask {
                 + record.offset()
                 + ": "
                 + rejected.why()
-                + " (errors.tolerance is none; mend the key or the setting, then restart the"
-                + " connector)";
+                + " (errors.tolerance is none; fix the key or the setting, then restart"
+                        + " the connector)";
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Reads channels. Redis drops a subscriber that does not keep up, so nothing piles up here. */
+/** Reads channels. Redis disconnects a slow subscriber, so no backlog builds up in the task. */
 final class ChannelTask implements SourceTask {
     private static final int LOOKS = 50;
     private static final long PAUSE_MILLIS = 20;
@@ -53,7 +53,7 @@ final class ChannelTask implements SourceTask {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
             for (List<?> message : open.messages()) {
-                if (text(message.getFirst()).endsWith("message")) { // and no "subscribe"
+                if (text(message.getFirst()).endsWith("message")) { // skips subscribe replies
                     records.add(record(message));
                 }
             }
@@ -67,7 +67,7 @@ final class ChannelTask implements SourceTask {
                 SourceSettings.topic(settings, text(channel)),
                 -1,
                 -1,
-                channel, // which keeps its messages in order
+                channel, // as the key, keeps the channel's messages in order
                 (byte[]) message.getLast(),
                 List.of(),
                 null);

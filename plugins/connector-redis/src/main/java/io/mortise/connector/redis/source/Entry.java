@@ -20,17 +20,17 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.List;
 
-/** What a stream has under one id. */
+/** Converts a stream entry to a record value. */
 final class Entry {
     private static final JsonFactory JSON = new JsonFactory();
 
     private Entry() {}
 
     /**
-     * The record's value: what the only field holds if it is named {@code value}, as the sink
-     * writes it, else an object of texts.
+     * Returns the record value for an entry. If the only field is named {@code value}, as the sink
+     * writes it, this is the field's content. Otherwise it is a JSON object of strings.
      *
-     * @param fields names and values in turns
+     * @param fields alternating field names and values
      * @param headers receives a header for each name or value that is encoded as base64
      */
     static byte[] value(List<?> fields, List<Header> headers) {

@@ -15,7 +15,7 @@ import redis.clients.jedis.Protocol.Command;
 
 import java.util.List;
 
-/** Channels to topics. */
+/** Reads messages from Redis channels into topics. */
 public final class RedisChannels implements SourceConnector {
     @Override
     public String name() {
@@ -24,7 +24,7 @@ public final class RedisChannels implements SourceConnector {
 
     @Override
     public String description() {
-        return "Brings messages of Redis channels.";
+        return "Reads messages from Redis channels.";
     }
 
     @Override
@@ -49,7 +49,7 @@ public final class RedisChannels implements SourceConnector {
         return new ChannelTask(context);
     }
 
-    /** Redis keeps no messages for subscribers that are away. */
+    /** Redis does not keep messages for disconnected subscribers. */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.AT_MOST_ONCE;

@@ -15,7 +15,7 @@ import redis.clients.jedis.Protocol.Command;
 
 import java.util.List;
 
-/** Streams to topics. */
+/** Reads entries from Redis streams into topics. */
 public final class RedisStreams implements SourceConnector {
     @Override
     public String name() {
@@ -24,7 +24,7 @@ public final class RedisStreams implements SourceConnector {
 
     @Override
     public String description() {
-        return "Brings entries of Redis streams.";
+        return "Reads entries from Redis streams.";
     }
 
     @Override

@@ -30,8 +30,9 @@ final class SourceSettings {
                 Setting.list(STREAMS, "Keys of the streams to read.").need(),
                 Setting.text(
                         GROUP,
-                        "A consumer group to read in, which is made if it is not there; without one"
-                                + " the connector gets all entries."),
+                        "The consumer group to read in, which is created if it does "
+                                + "not exist. Without a group, the connector receives all "
+                                + "entries."),
                 Setting.text(STARTUP, "Where a new connector begins.")
                         .oneOf("earliest", LATEST)
                         .orElse("earliest"),
@@ -44,26 +45,28 @@ final class SourceSettings {
                 TrustedCertificates.SETTING,
                 Setting.list(
                                 CHANNELS,
-                                "Channels to subscribe to; * and ? in a name stand for other"
-                                        + " characters.")
+                                "Channels to subscribe to; * and ? in a name are "
+                                        + "wildcards.")
                         .need(),
                 topic("channel"));
     }
 
     private static Setting topic(String of) {
-        return Setting.text(TOPIC, "Where records go; " + NAME + " is the name of the " + of + ".")
+        return Setting.text(TOPIC, "The destination topic; " + NAME + " is the name of the " + of + ".")
                 .orElse(NAME);
     }
 
     static List<SettingFault> faults(Settings settings, String names) {
         List<SettingFault> faults = new ArrayList<>(RedisClient.faults(settings));
         if (settings.list(names).isEmpty()) {
-            faults.add(new SettingFault(names, "names none"));
+            faults.add(new SettingFault(names, "must contain at least one name"));
         }
         return faults;
     }
 
-    /** Without characters that no topic's name has. */
+    /**
+     * Returns the topic for a stream or channel, with invalid characters replaced by underscores.
+     */
     static String topic(Settings settings, String name) {
         return settings.text(TOPIC).replace(NAME, name).replaceAll("[^a-zA-Z0-9._-]", "_");
     }

@@ -26,16 +26,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads streams, each on from the id of its last entry. In a group Redis knows that, too, until it
- * is told that the entries are safe; what it offers again and the broker has committed is passed
- * over.
+ * Reads each stream starting after its last committed entry id. In a consumer group, Redis also
+ * tracks delivered entries until they are acknowledged; redelivered entries that the broker has
+ * already committed are skipped.
  */
 final class StreamTask implements SourceTask {
     private static final int MAX_ENTRIES = 1_000;
     private static final int WAIT_MILLIS = 250;
     private static final String BEGINNING = "0-0";
 
-    /** In a group: entries that nobody has been given. */
+    /** The XREADGROUP id that requests entries not yet delivered to any consumer. */
     private static final String NEW = ">";
 
     private final TaskContext context;
@@ -43,12 +43,15 @@ final class StreamTask implements SourceTask {
     private final String group;
     private final boolean latest;
 
-    /** The last id that was read of each stream; in a group, of those that are offered again. */
+    /**
+     * The last id read from each stream. In a group, this is the last redelivered id, or {@link
+     * #NEW} once all pending entries have been read.
+     */
     private final Map<String, String> behind = new LinkedHashMap<>();
 
     private Map<String, String> committed = Map.of();
 
-    /** Streams whose first place has not been told. */
+    /** The start positions that have not yet been reported to the broker, by stream. */
     private final Map<String, String> untold = new LinkedHashMap<>();
 
     private @Nullable RedisClient client;
@@ -102,7 +105,7 @@ final class StreamTask implements SourceTask {
                     bytes(from),
                     bytes("MKSTREAM"));
         } catch (RefusedException e) {
-            if (!e.refusal().message().contains("BUSYGROUP")) { // it is there
+            if (!e.refusal().message().contains("BUSYGROUP")) { // the group exists
                 throw e;
             }
         }
@@ -115,7 +118,7 @@ final class StreamTask implements SourceTask {
             throw new IllegalStateException("poll before start");
         }
         if (latest && !untold.isEmpty()) {
-            return List.of(); // positions() is asked only after an empty poll
+            return List.of(); // positions() is called only after an empty poll
         }
         List<?> streams = (List<?>) read(open);
         List<SourceRecord> records = new ArrayList<>();
@@ -124,7 +127,7 @@ final class StreamTask implements SourceTask {
             String name = text(stream.getFirst());
             List<?> entries = (List<?>) stream.get(1);
             if (entries.isEmpty()) {
-                behind.put(name, NEW); // all that had been given before are done
+                behind.put(name, NEW); // all pending entries have been read
             }
             for (Object entry : entries) {
                 add(open, name, (List<?>) entry, records);
@@ -178,13 +181,13 @@ final class StreamTask implements SourceTask {
                         SourceSettings.topic(settings, stream),
                         -1,
                         -1,
-                        bytes(stream), // which keeps its entries in order
+                        bytes(stream), // as the key, keeps the stream's entries in order
                         value,
                         headers,
                         new SourcePosition(stream, id)));
     }
 
-    /** By time and then by number. */
+    /** Compares two entry ids by timestamp and then by sequence number. */
     private static int compare(String id, String other) {
         String[] parts = id.split("-", 2);
         String[] others = other.split("-", 2);
@@ -197,7 +200,7 @@ final class StreamTask implements SourceTask {
                         Long.parseUnsignedLong(parts[1]), Long.parseUnsignedLong(others[1]));
     }
 
-    /** Otherwise a restart before the first entry would begin elsewhere. */
+    /** Reports the start positions, so that a restart before the first entry resumes from them. */
     @Override
     public List<SourcePosition> positions() {
         List<SourcePosition> first = new ArrayList<>();

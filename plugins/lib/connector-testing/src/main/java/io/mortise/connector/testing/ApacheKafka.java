@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A real Apache Kafka of one node, which {@code bench/peers/kafka.sh} fetches and starts. */
+/** A single-node Apache Kafka, which {@code bench/peers/kafka.sh} downloads and starts. */
 public final class ApacheKafka implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("mortise-kafka");
     private final int port;
@@ -19,7 +19,7 @@ public final class ApacheKafka implements AutoCloseable {
         this(FreePorts.next(), "");
     }
 
-    /** Starts it on a port, with lines that override its configuration. */
+    /** Starts Kafka on the given port, with lines that override its configuration. */
     public ApacheKafka(int port, String configuration) throws IOException, InterruptedException {
         this.port = port;
         ProcessBuilder start =
@@ -28,7 +28,7 @@ public final class ApacheKafka implements AutoCloseable {
         run(start);
     }
 
-    /** The folder with the jars of Kafka's broker and tools, which are fetched if need be. */
+    /** Returns the folder with Kafka's broker and tool jars, downloading them if necessary. */
     public static Path libraries() throws IOException, InterruptedException {
         Path libraries = TestTools.servers().resolve("kafka");
         run(script("fetch", libraries.toString()));
@@ -51,7 +51,7 @@ public final class ApacheKafka implements AutoCloseable {
     private static void run(ProcessBuilder builder) throws IOException, InterruptedException {
         int code = builder.start().waitFor();
         if (code != 0) {
-            throw new IOException(builder.command() + " ended with " + code);
+            throw new IOException(builder.command() + " exited with code " + code);
         }
     }
 
@@ -59,7 +59,7 @@ public final class ApacheKafka implements AutoCloseable {
         return "127.0.0.1:" + port;
     }
 
-    /** Has it answer nothing until it is resumed. */
+    /** Suspends the process, so that it does not respond until {@link #resume} is called. */
     public void pause() throws IOException, InterruptedException {
         signal("-STOP");
     }

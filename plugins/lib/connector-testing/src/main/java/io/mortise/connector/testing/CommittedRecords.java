@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Reads topics of one partition with Kafka's consumer. */
+/** Reads single-partition topics with a Kafka consumer. */
 public final class CommittedRecords {
     private CommittedRecords() {}
 
-    /** All values that are committed by now, as text. */
+    /** Returns all values committed so far, as text. */
     public static List<String> values(String bootstrap, String topic) {
         Map<String, Object> config =
                 Map.of(

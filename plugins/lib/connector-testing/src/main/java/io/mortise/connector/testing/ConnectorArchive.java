@@ -6,14 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Kafka Connect connectors as their makers publish them, fetched by {@code .ci/connectors}. */
+/** Unmodified third-party Kafka Connect archives, downloaded by {@code .ci/connectors}. */
 public final class ConnectorArchive {
     private ConnectorArchive() {}
 
     /**
-     * Drops one into a folder.
+     * Links a connector archive into a folder.
      *
-     * @param beginning of its file's name
+     * @param beginning the prefix of the archive's file name
      */
     public static void drop(String beginning, Path into) throws IOException {
         Path all = TestTools.servers().resolve("kafka-connect");

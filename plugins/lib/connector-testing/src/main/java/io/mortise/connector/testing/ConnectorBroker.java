@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A broker in the test's own process with connector plugins of the class path, fed by MQTT and
- * Kafka and read by Kafka.
+ * An in-process broker that loads connector plugins from the class path. Tests write to it over
+ * MQTT or Kafka and read from it over Kafka.
  */
 public final class ConnectorBroker implements AutoCloseable {
     private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -48,13 +48,16 @@ public final class ConnectorBroker implements AutoCloseable {
         this.broker = broker;
     }
 
-    /** Starts one with these connector plugins. */
+    /** Starts a broker with the given connector plugins. */
     public static ConnectorBroker start(Path data, String... connectorPlugins)
             throws IOException, InterruptedException {
         return start(data, 0, connectorPlugins);
     }
 
-    /** The same on a port that Kafka's clients find again after a restart; 0: any. */
+    /**
+     * Starts a broker on a fixed Kafka port, so that clients can reconnect after a restart. Port 0
+     * selects a free port.
+     */
     public static ConnectorBroker start(Path data, int kafkaPort, String... connectorPlugins)
             throws IOException, InterruptedException {
         String[] plugins =
@@ -66,7 +69,7 @@ public final class ConnectorBroker implements AutoCloseable {
                 EmbeddedBroker.builder(data).plugins(plugins).port("kafka", kafkaPort).start());
     }
 
-    /** Of Kafka's clients. */
+    /** Returns the bootstrap address for Kafka clients. */
     public String bootstrap() {
         return "127.0.0.1:" + broker.port("kafka");
     }
@@ -80,10 +83,10 @@ public final class ConnectorBroker implements AutoCloseable {
     }
 
     /**
-     * A request to the administration, below /api/v1.
+     * Sends a request to the admin API. The path is relative to /api/v1.
      *
-     * @param json null: no body
-     * @throws IllegalStateException it was refused, with the answer
+     * @param json the request body, or null for none
+     * @throws IllegalStateException if the request fails; the message contains the response
      */
     public JsonNode request(String method, String path, @Nullable String json) throws IOException {
         var request =
@@ -104,7 +107,7 @@ public final class ConnectorBroker implements AutoCloseable {
                 : MAPPER.readTree(response.body());
     }
 
-    /** Makes a topic, which is kept on the disk. */
+    /** Creates a topic that is stored on disk. */
     public void topic(String name, int partitions) throws IOException {
         request(
                 "POST",
@@ -115,8 +118,8 @@ public final class ConnectorBroker implements AutoCloseable {
     /**
      * Creates a connector.
      *
-     * @param topics separated by commas; empty: it is a source that may write to all
-     * @param settings as a JSON object
+     * @param topics comma-separated topic names; empty for a source that may write to any topic
+     * @param settings the settings as a JSON object
      */
     public void connector(String name, String plugin, String topics, String settings)
             throws IOException {
@@ -127,7 +130,7 @@ public final class ConnectorBroker implements AutoCloseable {
         request("POST", "/connectors", body.toString());
     }
 
-    /** How a connector is, as operators see it. */
+    /** Returns the status of a connector from the admin API. */
     public JsonNode status(String name) throws IOException {
         return request("GET", "/connectors/" + name, null).path("status");
     }
@@ -144,7 +147,7 @@ public final class ConnectorBroker implements AutoCloseable {
         return last[0];
     }
 
-    /** Sends a record and waits until it is durable; a tombstone without a value. */
+    /** Sends a record and waits until it is durable. A null value is a tombstone. */
     public void produce(String topic, @Nullable String key, @Nullable String value)
             throws Exception {
         KafkaProducer<String, @Nullable String> open = producer;
@@ -209,7 +212,7 @@ public final class ConnectorBroker implements AutoCloseable {
                 .send();
     }
 
-    /** Reads a topic from its start with a Kafka consumer until so many records are there. */
+    /** Reads a topic from its start with a Kafka consumer until it has {@code count} records. */
     public List<ConsumerRecord<String, String>> read(String topic, int count) {
         Map<String, Object> config =
                 Map.of(
@@ -247,12 +250,12 @@ public final class ConnectorBroker implements AutoCloseable {
         return found;
     }
 
-    /** A question that may fail while the answer is no. */
+    /** A condition to wait for. An exception counts as false. */
     public interface Question {
         boolean ask() throws Exception;
     }
 
-    /** Waits until something holds. */
+    /** Waits until the condition is true, or fails with the supplied message after a timeout. */
     public static void await(Question question, java.util.function.Supplier<String> otherwise) {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         Exception last = null;

@@ -15,7 +15,7 @@ public class MosquittoServer implements AutoCloseable {
     private final int port = FreePorts.next();
     private ServerProcess server;
 
-    /** Takes further lines of its configuration. */
+    /** Starts mosquitto with additional configuration lines. */
     public MosquittoServer(String... configuration) throws Exception {
         Files.writeString(
                 folder.resolve("conf"),

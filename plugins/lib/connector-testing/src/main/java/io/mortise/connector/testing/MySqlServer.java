@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A real MySQL or MariaDB on a free port of loopback, with a data directory of its own and the user
- * root, who has no password. Row-based binary logs are on.
+ * A real MySQL or MariaDB server on a free loopback port, with its own data directory and a root
+ * user without a password. Row-based binary logging is enabled.
  */
 public final class MySqlServer implements AutoCloseable {
     private static final List<String> SMALL =
@@ -53,7 +53,7 @@ public final class MySqlServer implements AutoCloseable {
         this.process = ServerProcess.start(directory, port, command);
     }
 
-    /** MySQL, of conda-forge. */
+    /** Starts MySQL from the conda-forge package. */
     public static MySqlServer mysql() throws IOException, InterruptedException {
         return new MySqlServer(
                 TestTools.program("mysqld", "mysql-server"),
@@ -61,7 +61,7 @@ public final class MySqlServer implements AutoCloseable {
                 List.of("--mysqlx=OFF", "--performance-schema=OFF"));
     }
 
-    /** MariaDB, of Debian. */
+    /** Starts MariaDB from the Debian package. */
     public static MySqlServer mariadb() throws IOException, InterruptedException {
         return new MySqlServer(TestTools.program("mariadbd", "mariadb"), "mariadb", List.of());
     }
@@ -81,7 +81,7 @@ public final class MySqlServer implements AutoCloseable {
         return System.getProperty("user.name").equals("root") ? List.of("--user=root") : List.of();
     }
 
-    /** A data directory as it is after the first start; made once for each installed server. */
+    /** Returns a freshly initialized data directory, which is created once per installed server. */
     private static Path initialized(Path program, String scheme)
             throws IOException, InterruptedException {
         String installed = Long.toString(Files.getLastModifiedTime(program).toMillis());
@@ -140,22 +140,22 @@ public final class MySqlServer implements AutoCloseable {
         return port;
     }
 
-    /** By the driver of its own maker. */
+    /** Returns the JDBC URL for the server vendor's own driver. */
     public String url(String database) {
         return "jdbc:" + scheme + "://127.0.0.1:" + port + "/" + database;
     }
 
-    /** As {@code kill -9}. */
+    /** Kills the server with SIGKILL. */
     public void kill() throws InterruptedException {
         process.kill();
     }
 
-    /** Ends it in good order. */
+    /** Shuts the server down cleanly. */
     public void stop() throws InterruptedException {
         process.close();
     }
 
-    /** Starts it again. */
+    /** Restarts the server after it was stopped or killed. */
     public void start() throws IOException, InterruptedException {
         process = ServerProcess.start(directory, port, command);
     }

@@ -6,30 +6,31 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A running server as tests of all connectors see it. It has places (tables, streams, queues) with
- * names of small letters, digits and underscores. Values are JSON objects with a number {@code id}
- * and a {@code text}. One thread at a time.
+ * A running external server, as seen by the tests that all connectors share. It has places (tables,
+ * streams or queues) whose names consist of lowercase letters, digits and underscores. Values are
+ * JSON objects with a numeric {@code id} and a {@code text}. Not thread-safe.
  */
 public interface OtherSystem extends AutoCloseable {
-    /** States in which a server answers, but takes no writes. */
+    /** States in which a server responds but rejects writes. */
     enum Mode {
         READ_ONLY,
         FULL
     }
 
-    /** Where it listens on loopback; 0 if it is not reached by the network. */
+    /** Returns the server's loopback port, or 0 if it is not accessed over the network. */
     int port();
 
-    /** Makes a place for a sink to write to, where the server does not make it by itself. */
+    /** Creates a place for a sink to write to, unless the server creates it automatically. */
     default void prepareSink(String place) throws Exception {}
 
-    /** Makes a place for a source to read, and returns the settings that only this server knows. */
+    /** Creates a place for a source to read, and returns the server-specific source settings. */
     default Map<String, String> prepareSource(String place) throws Exception {
         return Map.of();
     }
 
     /**
-     * Texts that together hold the {@code text} of every value in a sink's place, repeats included.
+     * Returns strings that together contain the {@code text} of every value in a sink's place,
+     * including duplicates.
      */
     List<String> read(String place) throws Exception;
 
@@ -39,13 +40,13 @@ public interface OtherSystem extends AutoCloseable {
                 "no source reads from " + getClass().getSimpleName());
     }
 
-    /** Whether {@link #enter} leaves other places alone. */
+    /** Returns true if {@link #enter} affects only the given place. */
     default boolean hasModesByPlace() {
         return false;
     }
 
-    /** Refuses writes until the result is closed. */
+    /** Makes the server reject writes until the returned object is closed. */
     default AutoCloseable enter(Mode mode, String place) throws Exception {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " is never " + mode);
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support the mode " + mode);
     }
 }

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Debian's RabbitMQ on loopback: one node with its own folder, ports and port mapper. It has the
- * user guest and no queues. One thread.
+ * A single node of Debian's RabbitMQ on loopback, with its own folder, ports and port mapper. It
+ * starts with the user guest and no queues. Not thread-safe.
  */
 public final class RabbitServer implements AutoCloseable {
     private static final Path PROGRAMS = Path.of("/usr/lib/rabbitmq/bin");
@@ -27,9 +27,9 @@ public final class RabbitServer implements AutoCloseable {
     private ServerProcess node;
 
     /**
-     * Starts it, which takes some seconds.
+     * Starts the node, which takes several seconds.
      *
-     * @param configuration further lines of rabbitmq.conf
+     * @param configuration additional lines for rabbitmq.conf
      */
     public RabbitServer(String... configuration) throws IOException, InterruptedException {
         TestTools.file(PROGRAMS);
@@ -67,7 +67,7 @@ public final class RabbitServer implements AutoCloseable {
                 "RABBITMQ_MNESIA_BASE=" + folder.resolve("data"),
                 "RABBITMQ_LOG_BASE=" + folder,
                 "RABBITMQ_LOGS=-",
-                "RUNNING_UNDER_SYSTEMD=true", // the script becomes the node, which so gets signals
+                "RUNNING_UNDER_SYSTEMD=true", // the script execs the node, so signals reach it
                 program);
     }
 
@@ -75,12 +75,12 @@ public final class RabbitServer implements AutoCloseable {
         return port;
     }
 
-    /** With user and password. */
+    /** Returns the connection URI, including the user name and password. */
     public String uri() {
         return "amqp://guest:guest@127.0.0.1:" + port;
     }
 
-    /** Of the node: for signals. */
+    /** Returns the node's process id, for sending signals. */
     public long pid() {
         return node.pid();
     }
@@ -88,8 +88,8 @@ public final class RabbitServer implements AutoCloseable {
     /**
      * Runs rabbitmqctl against this node.
      *
-     * @return what it printed
-     * @throws IOException it failed
+     * @return the command's output
+     * @throws IOException if the command fails
      */
     public String control(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(command(PROGRAMS + "/rabbitmqctl"));
@@ -102,12 +102,12 @@ public final class RabbitServer implements AutoCloseable {
         return output;
     }
 
-    /** Shuts the node down; what is durable stays. */
+    /** Shuts the node down and keeps its durable data. */
     public void stop() throws InterruptedException {
         node.close();
     }
 
-    /** After {@link #stop}, on the same port. */
+    /** Restarts the node on the same port after {@link #stop}. */
     public void startAgain() throws IOException, InterruptedException {
         node = launch();
     }

@@ -27,9 +27,9 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts it, and waits until it accepts connections.
+     * Starts a server and waits until it accepts connections.
      *
-     * @param directory its working directory; its output goes to {@code log} there
+     * @param directory the working directory; output goes to the file {@code log} in it
      */
     public static ServerProcess start(Path directory, int port, List<String> command)
             throws IOException, InterruptedException {
@@ -63,23 +63,23 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** The end of what it has written. */
+    /** Returns the tail of the server's output. */
     public String log() throws IOException {
         String all = Files.readString(log);
         return all.substring(Math.max(0, all.length() - LOG_SHOWN));
     }
 
-    /** Of the process: for signals. */
+    /** Returns the process id, for sending signals. */
     public long pid() {
         return process.pid();
     }
 
-    /** As {@code kill -9}. */
+    /** Kills the process with SIGKILL and waits for it to exit. */
     public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 
-    /** Asks it to end, and waits; kills it after a while. */
+    /** Requests a clean shutdown, and kills the process if it has not exited after 20 seconds. */
     @Override
     public void close() throws InterruptedException {
         process.destroy();
@@ -88,7 +88,7 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Deletes a folder with all that is in it. */
+    /** Deletes a folder recursively. */
     public static void delete(Path folder) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path path : all.sorted((a, b) -> b.compareTo(a)).toList()) {

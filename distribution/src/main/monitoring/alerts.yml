@@ -10,35 +10,35 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer scrapes"
-          description: The broker is down, its admin port cannot be reached, or the login is refused. The targets page of Prometheus says which.
+          summary: "{{ $labels.instance }} is not responding to scrapes"
+          description: The broker is down, its admin port is unreachable, or the login is refused. The Prometheus targets page shows the cause.
       - alert: MortiseNotReady
         expr: mortise_broker_ready == 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} runs but does not serve"
-          description: mortise status says what it waits for.
+          summary: "{{ $labels.instance }} is running but not ready"
+          description: Run mortise status to see what the broker is waiting for.
       - alert: MortiseAlarm
         expr: mortise_broker_alarms > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has the alarm {{ $labels.alarm }}"
-          description: mortise status says what is wrong and what to do.
+          summary: "{{ $labels.instance }} has raised the alarm {{ $labels.alarm }}"
+          description: Run mortise status to see the cause and what to do.
       - alert: MortiseRestarting
         expr: resets(mortise_process_uptime_seconds[30m]) >= 3
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} started {{ $value }} times in 30 minutes"
-          description: Look at the end of its log before each start. A broker that runs out of memory exits.
+          description: Check the last log entries before each start. The broker exits if it runs out of memory.
       - alert: MortisePluginFailed
         expr: mortise_plugin_failed > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "A plugin of {{ $labels.instance }} has failed"
-          description: mortise plugin list says which, and why.
+          description: Run mortise plugin list to see the plugin and the cause.
       - alert: MortiseMetadataUnavailable
         expr: mortise_metadata_available == 0
         for: 2m
@@ -60,7 +60,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has lost acknowledged data"
-          description: The log names what is missing. Keep the data directory as it is. The alert ends with the next start.
+          description: The broker's log names the lost data. Preserve the data directory unchanged. The alert clears when the broker restarts.
       - alert: MortiseDataDamaged
         expr: >-
           mortise_partition_damaged_ranges_total > 0
@@ -69,27 +69,27 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has found damaged data"
-          description: The disk returns wrong bytes; they are not served. mortise status shows the ranges. The alert ends with the next start.
+          description: The disk returns corrupt data, which is not served to clients. Run mortise status to see the damaged ranges. The alert clears when the broker restarts.
       - alert: MortiseWritesFailing
         expr: increase(mortise_partition_failed_rounds_total[10m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} fails to write to a disk"
-          description: Publishers are refused. The log names the disk and the error.
+          summary: "Disk writes are failing on {{ $labels.instance }}"
+          description: Publishes are refused. The broker's log names the disk and the error.
       - alert: MortiseDirectoryOffline
         expr: mortise_partition_directory_online == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Directory {{ $labels.directory }} of {{ $labels.instance }} is out of service"
-          description: Its partitions are not served. mortise status says why.
+          summary: "Directory {{ $labels.directory }} of {{ $labels.instance }} is offline"
+          description: The partitions in this directory are unavailable. Run mortise status to see the cause.
       - alert: MortiseDiskAlmostFull
         expr: mortise_partition_directory_free_bytes / mortise_partition_directory_size_bytes < 0.1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "Directory {{ $labels.directory }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
-          description: Add space, shorten retention or delete topics. A full disk refuses publishers.
+          description: Add space, shorten retention or delete topics. Publishes are refused when the disk is full.
       - alert: MortiseDiskFillingUp
         expr: >-
           predict_linear(mortise_partition_directory_free_bytes[6h], 24 * 3600) < 0
@@ -98,13 +98,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Directory {{ $labels.directory }} of {{ $labels.instance }} will be full within a day"
-          description: Add space, or shorten the retention of the topics that grow.
+          description: Add space, or shorten the retention of the growing topics.
       - alert: MortiseDiskSlow
         expr: rate(mortise_partition_force_seconds_sum[5m]) / rate(mortise_partition_force_seconds_count[5m]) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Forcing to directory {{ $labels.directory }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
+          summary: "An fsync in directory {{ $labels.directory }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }}"
           description: Every durable acknowledgement waits at least that long. The disk is overloaded or failing.
 
   - name: mortise-resources
@@ -115,7 +115,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The heap of {{ $labels.instance }} stays {{ $value | humanizePercentage }} full"
-          description: Collections free too little. Raise -Xmx in MORTISE_JAVA_OPTS.
+          description: Garbage collection frees too little memory. Raise -Xmx in MORTISE_JAVA_OPTS.
       - alert: MortiseGarbageCollectionHigh
         expr: sum without (collector) (rate(mortise_process_gc_seconds_total{collector!~".* Cycles"}[5m])) > 0.2
         for: 10m
@@ -129,7 +129,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
-          description: At the limit it can neither accept connections nor open logs. Raise LimitNOFILE or ulimit -n.
+          description: At the limit, the broker can neither accept connections nor open logs. Raise LimitNOFILE or ulimit -n.
 
   - name: mortise-clients
     rules:
@@ -139,26 +139,26 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The certificate of listener {{ $labels.listener }} of {{ $labels.instance }} has expired, or will within 14 days"
-          description: Replace its files; the broker reads them again without a restart.
+          description: Replace the certificate and key files. The broker reloads them without a restart.
       - alert: MortiseConnectionsRefused
         expr: increase(mortise_listener_refused_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Listener {{ $labels.listener }} of {{ $labels.instance }} is at its maxConnections"
-          description: Raise the limit, or find the clients that leave connections open.
+          summary: "Listener {{ $labels.listener }} of {{ $labels.instance }} is refusing connections"
+          description: The listener has reached maxConnections, or the heap is full. Raise the limit, or find the clients that leave connections open.
       - alert: MortiseLoginsRefused
         expr: rate(mortise_security_authentications_total{outcome="refused"}[5m]) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} logins a second"
-          description: Clients have an outdated password, or somebody guesses. The log names users and addresses.
+          description: Clients use an outdated password, or an attacker is guessing passwords. The broker's log names the users and addresses.
       - alert: MortiseSessionTakeovers
         expr: rate(mortise_session_takeovers_total[5m]) > 0.5
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "MQTT clients of {{ $labels.instance }} keep taking sessions from each other"
+          summary: "MQTT clients of {{ $labels.instance }} keep taking over each other's sessions"
           description: Two clients use the same client identifier.
 
   - name: mortise-consumers
@@ -168,21 +168,21 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} of {{ $labels.instance }} is {{ $value | humanize }} records behind and does not catch up"
-          description: Its consumers are missing, stuck or too slow. Delete a group that is not used any more.
+          summary: "Group {{ $labels.group }} of {{ $labels.instance }} is {{ $value | humanize }} records behind and is not catching up"
+          description: The group's consumers are missing, stuck or too slow. Delete the group if it is no longer used.
       - alert: MortiseQueueNotConsumed
         expr: mortise_queue_oldest_message_seconds > 600
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "A message has waited in a queue of {{ $labels.instance }} for {{ $value | humanizeDuration }}"
-          description: Consumers are missing or too slow. mortise queue list shows where messages wait.
+          description: Consumers are missing or too slow. Run mortise queue list to see which queues have waiting messages.
       - alert: MortiseDeadLettersStuck
         expr: mortise_queue_kept_dead_messages > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} dead letters of {{ $labels.instance }} have nowhere to go"
+          summary: "{{ $value }} dead letters of {{ $labels.instance }} cannot be routed"
           description: Their dead-letter exchange or its queue is missing, or that queue is full.
       - alert: MortiseMessagesDropped
         expr: rate(mortise_session_qos0_dropped_messages_total[5m]) > 0
@@ -190,7 +190,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} drops {{ $value | humanize }} QoS 0 messages a second"
-          description: MQTT subscribers do not keep up.
+          description: MQTT subscribers cannot keep up with the publishers.
       - alert: MortiseMessagesDeletedUnread
         expr: >-
           increase(mortise_session_overtaken_offsets_total[15m]) > 0
@@ -199,18 +199,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} deleted messages before a session, queue or connector had read them"
-          description: Retention is too short for how long readers are away.
+          description: The retention time is shorter than the time that readers stay offline.
       - alert: MortiseConnectorFailed
         expr: mortise_connector_failed > 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "A connector of {{ $labels.instance }} has given up"
-          description: mortise connector list names it, and mortise connector status NAME says why.
+          summary: "A connector of {{ $labels.instance }} has failed"
+          description: Run mortise connector list to find the connector, and mortise connector status NAME to see the cause.
       - alert: MortiseConnectorLagging
         expr: mortise_connector_lag_records > 1000 and deriv(mortise_connector_lag_records[10m]) >= 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Connector {{ $labels.connector }} of {{ $labels.instance }} is {{ $value | humanize }} records behind and does not catch up"
-          description: mortise connector status NAME says why. If it works, allow it more tasks.
+          summary: "Connector {{ $labels.connector }} of {{ $labels.instance }} is {{ $value | humanize }} records behind and is not catching up"
+          description: Run mortise connector status NAME to see the cause. If the connector is healthy, increase tasks.max.

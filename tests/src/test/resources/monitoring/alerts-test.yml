@@ -118,5 +118,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: mortise, instance: sick, group: billing}
             exp_annotations:
-              summary: Group billing of sick is 7k records behind and does not catch up
-              description: Its consumers are missing, stuck or too slow. Delete a group that is not used any more.
+              summary: Group billing of sick is 7k records behind and is not catching up
+              description: The group's consumers are missing, stuck or too slow. Delete the group if it is no longer used.

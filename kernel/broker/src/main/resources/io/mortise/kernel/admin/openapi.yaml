@@ -1,25 +1,26 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Served as GET /api/v1/openapi.json. OpenApiTest holds it to the routes, and the tests beside it hold every answer to it.
+# Served as GET /api/v1/openapi.json. OpenApiTest checks this document against the routes,
+# and the other tests in its package validate every response against it.
 openapi: '3.1.0'
 info:
   title: Mortise
   version: '1'
-  description: The administration of a Mortise broker. Lists hold what the caller may describe. Later releases may add members to answers; a member of a request that the broker does not know is refused.
+  description: The administration API of a Mortise broker. Lists contain only the resources that the caller may describe. Later releases may add fields to responses. A request with an unknown field is refused.
   license: {name: Apache-2.0, identifier: Apache-2.0}
 servers: [{url: /api/v1}]
 security: [{bearer: []}, {basic: []}]
 tags:
   - {name: topics, description: Topics and their configs}
-  - {name: messages, description: 'What is in a topic, whichever protocol it came by'}
-  - {name: clients, description: 'Connections of every protocol, and MQTT sessions that outlive them'}
-  - {name: groups, description: Kafka's and RocketMQ's consumer groups}
-  - {name: queues, description: 'AMQP''s queues, exchanges, bindings and policies, and MQTT''s shared subscriptions'}
-  - {name: connectors, description: Connectors to other systems}
-  - {name: plugins, description: Plugins come and go while the broker runs}
+  - {name: messages, description: 'Messages in topics, regardless of the protocol that published them'}
+  - {name: clients, description: 'Connections of all protocols, and MQTT sessions'}
+  - {name: groups, description: Kafka and RocketMQ consumer groups}
+  - {name: queues, description: 'AMQP queues, exchanges, bindings and policies, and MQTT shared subscriptions'}
+  - {name: connectors, description: Connectors to external systems}
+  - {name: plugins, description: 'Plugins, which can be installed and removed at run time'}
   - {name: access, description: 'Logins, users, rules and the audit log'}
-  - {name: broker, description: The broker as a whole}
+  - {name: broker, description: Broker-wide status and operations}
 paths:
 
   /topics:
@@ -29,7 +30,7 @@ paths:
       summary: List topics
       parameters:
         - {$ref: '#/components/parameters/tenant'}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: 'Rows of a page; without it, all'}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: 'Maximum number of rows per page. If omitted, all rows are returned'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
       responses:
@@ -75,7 +76,7 @@ paths:
     patch:
       operationId: alterTopic
       tags: [topics]
-      summary: Add partitions, change configs
+      summary: Add partitions or change configs
       description: Needs `alter` for partitions, `alter_configs` for configs.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
@@ -84,7 +85,7 @@ paths:
           application/json:
             schema:
               type: object
-              properties: {partitions: {type: integer, description: The new total}, configs: {$ref: '#/components/schemas/Settings'}}
+              properties: {partitions: {type: integer, description: The new total number of partitions}, configs: {$ref: '#/components/schemas/Settings'}}
               additionalProperties: false
       responses:
         '200': {$ref: '#/components/responses/TopicDetails'}
@@ -96,7 +97,7 @@ paths:
       description: Refused with 409 while queues or persistent sessions have messages pending in it. Needs `delete` on the topic.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
-        - {name: force, in: query, schema: {type: boolean, default: false}, description: Delete it even if queues or sessions lose messages}
+        - {name: force, in: query, schema: {type: boolean, default: false}, description: Delete the topic even if queues or sessions lose messages}
       responses:
         '200':
           description: Deleted
@@ -134,7 +135,7 @@ paths:
       operationId: listTransactions
       tags: [topics]
       summary: List the open transactions of each partition
-      description: Lists those in topics that the caller may describe. `search` looks at the topic.
+      description: Lists the transactions in topics that the caller may describe. `search` matches the topic name.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {$ref: '#/components/parameters/limit'}
@@ -157,7 +158,7 @@ paths:
     get:
       operationId: listConfigs
       tags: [topics]
-      summary: List the configs that a topic may have
+      summary: List the supported topic configs
       responses:
         '200':
           description: OK
@@ -180,34 +181,34 @@ paths:
       operationId: readMessages
       tags: [messages]
       summary: Read messages
-      description: Needs `read` on the topic; messages that the caller may not read are left out.
+      description: Needs `read` on the topic. Messages that the caller may not read are omitted.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - name: topic
           in: query
           required: true
           schema: {type: string}
-          description: A topic, or an MQTT topic or filter whose first level is one
-        - {name: key, in: query, schema: {type: string}, description: Only records with this whole key}
+          description: A topic name, or an MQTT topic or filter whose first level is a topic name
+        - {name: key, in: query, schema: {type: string}, description: Return only records with exactly this key}
         - name: contains
           in: query
           schema: {type: string}
-          description: Only messages with this text, in this case, in key, value or headers
+          description: Return only messages whose key, value or headers contain this text (case-sensitive)
         - {name: partition, in: query, schema: {type: integer, minimum: 0}}
         - name: from
           in: query
           schema: {type: string}
-          description: start, end, an offset, a time (2026-12-19T18:00:00Z) or a `next`; without it, the newest
+          description: 'Where to start reading: `start`, `end`, an offset, a time (2026-12-19T18:00:00Z) or the `next` of an earlier response. If omitted, the newest messages are returned'
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
         - name: bytes
           in: query
           schema: {type: integer, minimum: 1, maximum: 8388608, default: 1048576}
-          description: Of all values; one message comes whatever its size
+          description: Maximum total size of the values. The first message is returned regardless of its size
         - {$ref: '#/components/parameters/valueBytes'}
         - name: wait
           in: query
           schema: {type: integer, minimum: 0, maximum: 30, default: 0}
-          description: With `from`, seconds to wait for a message
+          description: With `from`, the number of seconds to wait for a message
       responses:
         '200':
           description: OK
@@ -219,19 +220,19 @@ paths:
                 properties:
                   topic: {type: string}
                   messages: {type: array, items: {$ref: '#/components/schemas/Message'}, description: Oldest first}
-                  next: {type: string, description: The `from` to go on with}
-                  end: {type: boolean, description: Whether nothing was left}
-                  partial: {type: boolean, description: 'Without `from`: whether the search gave up before the start of the topic'}
+                  next: {type: string, description: The value to pass as `from` in the next request}
+                  end: {type: boolean, description: True if there are no more messages to read}
+                  partial: {type: boolean, description: 'Without `from`: true if the search stopped before it reached the start of the topic'}
             text/event-stream:
               schema:
                 type: string
-                description: 'Each event has such an answer as `data` and its `next` as `id`; a refusal is `event: error`'
+                description: 'Each event has the JSON response as its `data` and the `next` value as its `id`. An error is sent as `event: error`'
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: publishMessages
       tags: [messages]
-      summary: Publish one message or a list
-      description: Answers when all are as durable as their topics ask. Needs `write` on the topic. A message without the header `traceparent` gets `traceparent`, `tracestate` and `baggage` of the request.
+      summary: Publish one or more messages
+      description: Responds when all messages are as durable as their topics require. Needs `write` on the topic. A message without a `traceparent` header inherits the request's `traceparent`, `tracestate` and `baggage`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         required: true
@@ -263,12 +264,12 @@ paths:
       operationId: listRetained
       tags: [messages]
       summary: List retained messages without their values
-      description: Lists those whose MQTT topic the caller may read. A page may have fewer rows than `limit` although more follow.
+      description: Lists the messages whose MQTT topic the caller may read. A page may have fewer rows than `limit` even if more pages follow.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: Rows of a page}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: Maximum number of rows per page}
         - {$ref: '#/components/parameters/after'}
-        - {name: filter, in: query, schema: {type: string}, description: 'An MQTT topic filter; `#` if absent'}
+        - {name: filter, in: query, schema: {type: string}, description: An MQTT topic filter; `#` by default}
       responses:
         '200':
           description: OK
@@ -285,7 +286,7 @@ paths:
       operationId: deleteRetained
       tags: [messages]
       summary: Delete the retained messages that match a filter
-      description: Deletes those whose MQTT topic the caller may write to. Subscribers are not notified.
+      description: Deletes the messages whose MQTT topic the caller may write to. Subscribers are not notified.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {name: filter, in: query, required: true, schema: {type: string}, description: 'An MQTT topic, or a filter with + and #'}
@@ -319,13 +320,13 @@ paths:
                 type: object
                 required: [topic, timestamp, qos, valueBytes, expires, headers]
                 properties:
-                  topic: {type: string, description: 'Its MQTT topic'}
-                  timestamp: {type: integer, format: int64, description: Milliseconds since 1970}
+                  topic: {type: string, description: The MQTT topic of the message}
+                  timestamp: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
                   qos: {type: integer}
                   valueBytes: {type: integer}
-                  expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since 1970; null for never'}
+                  expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since the Unix epoch, or null if the message never expires'}
                   value: {type: [string, 'null']}
-                  valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
+                  valueBase64: {type: string, contentEncoding: base64, description: Replaces `value` if the value is not valid UTF-8}
                   headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -334,7 +335,7 @@ paths:
       operationId: listDelayedTopics
       tags: [messages]
       summary: List the topics that have delayed messages
-      description: Lists those that the caller may describe.
+      description: Lists the topics that the caller may describe.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {$ref: '#/components/parameters/limit'}
@@ -359,10 +360,10 @@ paths:
       operationId: listDelayedMessages
       tags: [messages]
       summary: List a topic's delayed messages by due time
-      description: A page ends after about 8 MB. Needs `read` on the topic.
+      description: A page is limited to about 8 MB. Needs `read` on the topic.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
-        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: Rows of a page}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: Maximum number of rows per page}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/valueBytes'}
       responses:
@@ -421,14 +422,14 @@ paths:
     get:
       operationId: listClients
       tags: [clients]
-      summary: List who is connected
-      description: '`search` also looks at address and user. Needs `describe` on the cluster resource `broker`.'
+      summary: List connected clients
+      description: '`search` also matches the address and the user. Needs `describe` on the cluster resource `broker`.'
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
-        - {name: protocol, in: query, schema: {type: string}, description: 'Such as mqtt, kafka, amqp'}
+        - {name: protocol, in: query, schema: {type: string}, description: 'Return only clients of this protocol, such as mqtt, kafka or amqp'}
       responses:
         '200':
           description: OK
@@ -447,7 +448,7 @@ paths:
     get:
       operationId: getClient
       tags: [clients]
-      summary: Show what a client does
+      summary: Show a client and its activity
       description: Needs `describe` on the cluster resource `broker`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
@@ -468,16 +469,16 @@ paths:
                           required: [name, detail]
                           properties:
                             name: {type: string, description: 'A filter, queue, topic or group'}
-                            detail: {type: string, description: For people}
-                      inFlight: {type: integer, description: Sent and not acknowledged}
+                            detail: {type: string, description: Human-readable details}
+                      inFlight: {type: integer, description: The number of messages sent but not yet acknowledged}
                       will: {oneOf: [{$ref: '#/components/schemas/Will'}, {type: 'null'}]}
-                      details: {$ref: '#/components/schemas/Texts', description: For people}
+                      details: {$ref: '#/components/schemas/Texts', description: Human-readable details}
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: closeClient
       tags: [clients]
       summary: Close a connection
-      description: 'As if it had broken: a will is published, a session is kept, unacknowledged messages go back. Needs `delete` on the cluster resource `clients`.'
+      description: 'Has the same effect as a connection failure: the will is published, the session is kept, and unacknowledged messages are requeued. Needs `delete` on the cluster resource `clients`.'
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -537,7 +538,7 @@ paths:
                         type: array
                         items:
                           type: object
-                          description: 'Without a place: a retained message, or one of a shared subscription'
+                          description: Topic, partition and offset are null for a retained message or a message of a shared subscription
                           required: [packetId, qos, state, topic, partition, offset]
                           properties:
                             packetId: {type: integer}
@@ -546,13 +547,13 @@ paths:
                             topic: {type: [string, 'null']}
                             partition: {type: [integer, 'null']}
                             offset: {type: [integer, 'null'], format: int64}
-                        description: At most 1000
+                        description: At most 1000 messages are listed
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteSession
       tags: [clients]
       summary: Delete a session
-      description: Its client is closed, and a will that waits is published. Needs `delete` on the cluster resource `clients`.
+      description: Disconnects the session's client and publishes a pending will. Needs `delete` on the cluster resource `clients`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -562,7 +563,7 @@ paths:
     get:
       operationId: listGroups
       tags: [groups]
-      summary: List groups
+      summary: List consumer groups
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {$ref: '#/components/parameters/limit'}
@@ -592,7 +593,7 @@ paths:
     get:
       operationId: getGroup
       tags: [groups]
-      summary: Show a group
+      summary: Show a consumer group
       description: Needs `describe` on the group.
       parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       responses:
@@ -627,14 +628,14 @@ paths:
                             topic: {type: string}
                             partition: {type: integer}
                             offset: {type: integer, format: int64}
-                            end: {type: integer, format: int64, description: '-1 if the partition is not served'}
+                            end: {type: integer, format: int64, description: 'The end offset, or -1 if the partition is unavailable'}
                             lag: {type: integer, format: int64}
         default: {$ref: '#/components/responses/Refused'}
     delete:
       operationId: deleteGroup
       tags: [groups]
-      summary: Delete a group
-      description: Refused with 409 while it has members. Needs `delete` on the group.
+      summary: Delete a consumer group
+      description: Refused with 409 while the group has members. Needs `delete` on the group.
       parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       responses:
         '200': {$ref: '#/components/responses/Done'}
@@ -645,8 +646,8 @@ paths:
     post:
       operationId: resetGroup
       tags: [groups]
-      summary: Move a group's positions
-      description: Refused with 409 while it has members, unless it is a preview. A target outside the log becomes its start or end. Needs `read` on the group and the topics.
+      summary: Reset a consumer group's offsets
+      description: Refused with 409 while the group has members, unless the request is a preview. A target outside the log is clamped to the log's start or end. Needs `read` on the group and the topics.
       parameters: [{$ref: '#/components/parameters/tenant'}, {$ref: '#/components/parameters/groupProtocol'}]
       requestBody:
         required: true
@@ -657,11 +658,11 @@ paths:
               required: [to]
               properties:
                 to: {type: string, enum: [earliest, latest, time, offset]}
-                timestamp: {type: [integer, 'null'], format: int64, description: With `time`; milliseconds since 1970}
-                offset: {type: [integer, 'null'], format: int64, description: With `offset`}
-                topic: {type: [string, 'null'], description: 'Without it, wherever the group has a position'}
+                timestamp: {type: [integer, 'null'], format: int64, description: 'The target for `time`, in milliseconds since the Unix epoch'}
+                offset: {type: [integer, 'null'], format: int64, description: The target for `offset`}
+                topic: {type: [string, 'null'], description: 'If omitted, all topics in which the group has an offset'}
                 partition: {type: [integer, 'null']}
-                preview: {type: boolean, description: Change nothing}
+                preview: {type: boolean, description: Report the result without changing any offset}
               additionalProperties: false
       responses:
         '200':
@@ -680,9 +681,9 @@ paths:
                       properties:
                         topic: {type: string}
                         partition: {type: integer}
-                        from: {type: [integer, 'null'], format: int64, description: 'Null: it had none'}
+                        from: {type: [integer, 'null'], format: int64, description: 'The previous offset, or null if the group had none'}
                         to: {type: integer, format: int64}
-                        lag: {type: integer, format: int64, description: Afterwards}
+                        lag: {type: integer, format: int64, description: The lag after the reset}
         default: {$ref: '#/components/responses/Refused'}
 
   /queues:
@@ -725,8 +726,8 @@ paths:
                   - type: object
                     required: [filters, details]
                     properties:
-                      filters: {type: array, items: {type: string}, description: The addresses that it reads}
-                      details: {$ref: '#/components/schemas/Texts', description: For people}
+                      filters: {type: array, items: {type: string}, description: The address filters that the queue reads}
+                      details: {$ref: '#/components/schemas/Texts', description: Human-readable details}
         default: {$ref: '#/components/responses/Refused'}
 
   /queues/{name}/messages:
@@ -734,8 +735,8 @@ paths:
     get:
       operationId: peekQueue
       tags: [queues]
-      summary: Look at the first ready messages
-      description: Takes none and counts as no delivery. Ends after 8 MB of values. Needs `read` on the queue, or `describe` on it and `read` on the topics of the messages. A shared subscription always needs the latter.
+      summary: Peek at the first ready messages
+      description: Does not remove messages or count as a delivery. The response is limited to 8 MB of values. Needs `read` on the queue, or `describe` on the queue and `read` on the topics of the messages. A shared subscription always needs the latter.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -758,13 +759,13 @@ paths:
                           properties:
                             death:
                               type: object
-                              description: Of a dead letter, its last death
+                              description: For a dead letter, the last time that it was dead-lettered
                               required: [reason, queue, count, time]
                               properties:
                                 reason: {type: string, enum: [rejected, expired, maxlen, delivery_limit]}
                                 queue: {type: string}
                                 count: {type: integer, format: int64}
-                                time: {type: integer, format: int64, description: Milliseconds since 1970}
+                                time: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
         default: {$ref: '#/components/responses/Refused'}
 
   /queues/{name}/replay:
@@ -772,15 +773,15 @@ paths:
     post:
       operationId: replayQueue
       tags: [queues]
-      summary: Send the dead letters in a queue back to where they died
-      description: A letter leaves once its copy is durable. Needs `read` on this queue, `write` on those.
+      summary: Move a queue's dead letters back to their original queues
+      description: A dead letter is removed once its copy is durable. Needs `read` on this queue and `write` on the original queues.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         content:
           application/json:
             schema:
               type: object
-              properties: {limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Without it, all'}}
+              properties: {limit: {type: [integer, 'null'], format: int64, minimum: 1, description: 'Maximum number of messages to replay. If omitted, all are replayed'}}
               additionalProperties: false
       responses:
         '200':
@@ -792,11 +793,11 @@ paths:
                 required: [replayed, skipped, skippedBecause]
                 properties:
                   replayed: {type: integer, format: int64}
-                  skipped: {type: integer, format: int64, description: Left where they are}
+                  skipped: {type: integer, format: int64, description: The number of messages left in the queue}
                   skippedBecause:
                     type: object
                     additionalProperties: {type: integer, format: int64}
-                    description: How many for each reason
+                    description: The number of skipped messages by reason
         default: {$ref: '#/components/responses/Refused'}
 
   /queues/{name}/purge:
@@ -804,7 +805,7 @@ paths:
     post:
       operationId: purgeQueue
       tags: [queues]
-      summary: Drop the ready messages
+      summary: Discard the ready messages
       description: Needs `read` on the queue; for a shared subscription also `delete` on the cluster resource `clients`.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       responses:
@@ -817,7 +818,7 @@ paths:
     get:
       operationId: listExchanges
       tags: [queues]
-      summary: List AMQP's exchanges
+      summary: List AMQP exchanges
       description: The default exchange is listed as `amq.default`.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
@@ -841,15 +842,15 @@ paths:
     get:
       operationId: listBindings
       tags: [queues]
-      summary: List AMQP's bindings
-      description: Lists those of which the caller may describe both ends. `search` looks at both ends and at the routing key.
+      summary: List AMQP bindings
+      description: Lists the bindings whose source and destination the caller may describe. `search` matches the source, the destination and the routing key.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
         - {$ref: '#/components/parameters/limit'}
         - {$ref: '#/components/parameters/after'}
         - {$ref: '#/components/parameters/search'}
-        - {name: exchange, in: query, schema: {type: string}, description: 'Only those from this exchange'}
-        - {name: queue, in: query, schema: {type: string}, description: 'Only those to this queue'}
+        - {name: exchange, in: query, schema: {type: string}, description: Return only bindings from this exchange}
+        - {name: queue, in: query, schema: {type: string}, description: Return only bindings to this queue}
       responses:
         '200':
           description: OK
@@ -867,7 +868,7 @@ paths:
     get:
       operationId: listPolicies
       tags: [queues]
-      summary: List AMQP's policies and operator policies
+      summary: List AMQP policies and operator policies
       description: Needs `describe` on the cluster resource `broker`.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
@@ -906,7 +907,7 @@ paths:
       operationId: createConnector
       tags: [connectors]
       summary: Create a connector
-      description: Needs `create` on the connector, `read` on the topics of a sink, `write` on those of a source.
+      description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
       responses:
@@ -917,8 +918,8 @@ paths:
     post:
       operationId: validateConnector
       tags: [connectors]
-      summary: Check settings, and create nothing
-      description: Needs `create` on the connector, `read` on the topics of a sink, `write` on those of a source.
+      summary: Validate settings without creating a connector
+      description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
       responses:
@@ -940,8 +941,8 @@ paths:
     post:
       operationId: testNewConnector
       tags: [connectors]
-      summary: Reach the other system within 30 s, and create nothing
-      description: Needs `create` on the connector, `read` on the topics of a sink, `write` on those of a source.
+      summary: Test the connection to the external system without creating a connector (30 s timeout)
+      description: Needs `create` on the connector, and `read` on the topics of a sink or `write` on the topics of a source.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NewConnector'}}}}
       responses:
@@ -952,7 +953,7 @@ paths:
     post:
       operationId: tryNewConnector
       tags: [connectors]
-      summary: Show what a sink would write, and create nothing
+      summary: Preview a sink's output without creating a connector
       description: Needs `create` on the connector and `read` on its topics.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
@@ -968,7 +969,7 @@ paths:
                 topics: {type: array, items: {type: string}}
                 settings: {$ref: '#/components/schemas/Settings'}
                 sample: {$ref: '#/components/schemas/SampleRecord'}
-                limit: {type: integer, minimum: 1, maximum: 100, description: 'Without a sample: the number of stored records, 5 by default'}
+                limit: {type: integer, minimum: 1, maximum: 100, description: The number of stored records to preview if no sample is given; 5 by default}
               additionalProperties: false
       responses:
         '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTrial'}}}}
@@ -988,7 +989,7 @@ paths:
       operationId: alterConnector
       tags: [connectors]
       summary: Change topics or settings
-      description: A secret that is sent as *** stays as it is. Needs `alter` on the connector.
+      description: A secret that is sent as *** keeps its current value. Needs `alter` on the connector.
       requestBody:
         required: true
         content:
@@ -1036,7 +1037,7 @@ paths:
     post:
       operationId: restartConnector
       tags: [connectors]
-      summary: Restart all its tasks
+      summary: Restart all tasks of a connector
       description: Needs `alter` on the connector.
       responses:
         '200': {$ref: '#/components/responses/Connector'}
@@ -1047,7 +1048,7 @@ paths:
     post:
       operationId: replayConnector
       tags: [connectors]
-      summary: Try again what it rejected and kept
+      summary: Replay a connector's dead letters
       description: Needs `alter` on the connector.
       responses:
         '200': {$ref: '#/components/responses/Connector'}
@@ -1069,7 +1070,7 @@ paths:
     post:
       operationId: testConnector
       tags: [connectors]
-      summary: Reach its other system within 30 s
+      summary: Test a connector's connection to its external system (30 s timeout)
       description: Needs `alter` on the connector.
       responses:
         '200': {$ref: '#/components/responses/ConnectorTest'}
@@ -1080,7 +1081,7 @@ paths:
     post:
       operationId: tryConnector
       tags: [connectors]
-      summary: Show what a sink would write
+      summary: Preview a sink's output
       description: Needs `alter` on the connector and `read` on its topics.
       requestBody:
         content:
@@ -1089,7 +1090,7 @@ paths:
               type: object
               properties:
                 sample: {$ref: '#/components/schemas/SampleRecord'}
-                limit: {type: integer, minimum: 1, maximum: 100, description: 'Without a sample: the number of stored records, 5 by default'}
+                limit: {type: integer, minimum: 1, maximum: 100, description: The number of stored records to preview if no sample is given; 5 by default}
               additionalProperties: false
       responses:
         '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTrial'}}}}
@@ -1100,7 +1101,7 @@ paths:
     get:
       operationId: getConnectorPositions
       tags: [connectors]
-      summary: Show where it goes on
+      summary: Show a connector's positions
       description: Needs `describe` on the connector.
       responses:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
@@ -1108,7 +1109,7 @@ paths:
     patch:
       operationId: moveConnectorPositions
       tags: [connectors]
-      summary: Move positions while it is paused
+      summary: Change the positions of a paused connector
       description: Needs `alter` on the connector.
       requestBody:
         required: true
@@ -1125,7 +1126,7 @@ paths:
     delete:
       operationId: resetConnectorPositions
       tags: [connectors]
-      summary: Move all back to the start while it is paused
+      summary: Reset all positions of a paused connector to the start
       description: Needs `alter` on the connector.
       responses:
         '200': {$ref: '#/components/responses/ConnectorPositions'}
@@ -1135,7 +1136,7 @@ paths:
     get:
       operationId: listConnectorTypes
       tags: [connectors]
-      summary: List the connectors that plugins offer
+      summary: List the connector types that plugins provide
       responses:
         '200':
           description: OK
@@ -1152,9 +1153,9 @@ paths:
     get:
       operationId: getConnectorType
       tags: [connectors]
-      summary: Show the settings of one
+      summary: Show the settings of a connector type
       description: Needs `describe` on the plugin.
-      parameters: [{name: type, in: query, schema: {type: string}, description: Which of its connectors}]
+      parameters: [{name: type, in: query, schema: {type: string}, description: 'The connector type, if the plugin provides several'}]
       responses:
         '200':
           description: OK
@@ -1169,7 +1170,7 @@ paths:
                       schema:
                         type: object
                         additionalProperties: true
-                        description: JSON Schema; x-order, x-group and x-depends-on are for forms
+                        description: A JSON Schema. x-order, x-group and x-depends-on are hints for rendering forms
         default: {$ref: '#/components/responses/Refused'}
 
   /plugins:
@@ -1187,13 +1188,13 @@ paths:
                 required: [plugins, offered]
                 properties:
                   plugins: {type: array, items: {$ref: '#/components/schemas/Plugin'}}
-                  offered: {type: array, items: {type: string}, description: Ids of those that came with the broker and are not installed}
+                  offered: {type: array, items: {type: string}, description: The ids of plugins that are shipped with the broker but not installed}
         default: {$ref: '#/components/responses/Refused'}
     post:
       operationId: installPlugin
       tags: [plugins]
       summary: Install or upgrade a plugin
-      description: Needs `create` on the plugin `*`, or on its id for one that came with the broker.
+      description: Needs `create` on the plugin `*`, or on the plugin id if the plugin is shipped with the broker.
       parameters:
         - {$ref: '#/components/parameters/bundleId'}
         - {$ref: '#/components/parameters/signature'}
@@ -1208,8 +1209,8 @@ paths:
     post:
       operationId: verifyPlugin
       tags: [plugins]
-      summary: Say what is wrong with a bundle, and what it would change
-      description: Needs `create` on the plugin `*`, or on its id for one that came with the broker.
+      summary: Verify a bundle and report what installing it would change
+      description: Needs `create` on the plugin `*`, or on the plugin id if the plugin is shipped with the broker.
       parameters:
         - {$ref: '#/components/parameters/bundleId'}
         - {$ref: '#/components/parameters/signature'}
@@ -1244,7 +1245,7 @@ paths:
       tags: [plugins]
       summary: Uninstall a plugin
       description: Needs `delete` on the plugin.
-      parameters: [{name: force, in: query, schema: {type: boolean}, description: Although it is needed}]
+      parameters: [{name: force, in: query, schema: {type: boolean}, description: Uninstall the plugin even if it is in use}]
       responses:
         '200': {$ref: '#/components/responses/Plugin'}
         default: {$ref: '#/components/responses/Refused'}
@@ -1265,7 +1266,7 @@ paths:
     post:
       operationId: stopPlugin
       tags: [plugins]
-      summary: Stop a plugin, over restarts too
+      summary: Stop a plugin and keep it stopped across restarts
       description: Needs `alter` on the plugin.
       responses:
         '200': {$ref: '#/components/responses/Plugin'}
@@ -1275,7 +1276,7 @@ paths:
     get:
       operationId: examinePlugins
       tags: [plugins]
-      summary: Say what is wrong with plugins
+      summary: Diagnose plugin problems
       description: Needs `alter` on the cluster resource `broker`.
       responses:
         '200':
@@ -1288,7 +1289,7 @@ paths:
     post:
       operationId: logIn
       tags: [access]
-      summary: Begin a session
+      summary: Log in and start a session
       security: []
       requestBody:
         required: true
@@ -1296,7 +1297,7 @@ paths:
           application/json:
             schema:
               type: object
-              description: The `token` of a link, or `user` and `password`
+              description: Either the `token` of a login link, or `user` and `password`
               properties: {token: {type: string}, user: {type: string}, password: {type: string, format: password}}
               additionalProperties: false
       responses:
@@ -1309,14 +1310,14 @@ paths:
                   - {$ref: '#/components/schemas/Identity'}
                   - type: object
                     required: [session]
-                    properties: {session: {type: string, description: The bearer token of further requests}}
+                    properties: {session: {type: string, description: The bearer token for subsequent requests}}
         default: {$ref: '#/components/responses/Refused'}
 
   /logout:
     post:
       operationId: logOut
       tags: [access]
-      summary: End the request's session
+      summary: End the caller's session
       responses:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
@@ -1325,7 +1326,7 @@ paths:
     get:
       operationId: getIdentity
       tags: [access]
-      summary: Say who the caller is
+      summary: Show the caller's identity
       responses:
         '200': {description: OK, content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
         default: {$ref: '#/components/responses/Refused'}
@@ -1334,7 +1335,7 @@ paths:
     post:
       operationId: createLoginLink
       tags: [access]
-      summary: Make a link that logs in once as the owner
+      summary: Create a single-use link that logs in as the owner
       description: Needs the admin token.
       responses:
         '200':
@@ -1347,7 +1348,7 @@ paths:
                 properties:
                   token: {type: string}
                   url: {type: string}
-                  expires: {type: integer, format: int64, description: Milliseconds since 1970}
+                  expires: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
         default: {$ref: '#/components/responses/Refused'}
 
   /users:
@@ -1375,9 +1376,9 @@ paths:
                         role:
                           type: [string, 'null']
                           enum: [reader, operator, administrator, null]
-                          description: 'Null: only rules of its own'
-                        signs: {type: boolean, description: 'True if it has a signing secret, else left out'}
-                  open: {type: boolean, description: 'No user or rule yet, so every client may do everything'}
+                          description: Null if the user has no role, so that only its rules apply
+                        signs: {type: boolean, description: 'True if the user has a signing secret, otherwise omitted'}
+                  open: {type: boolean, description: 'True if there are no users or rules yet, so all clients have full access'}
         default: {$ref: '#/components/responses/Refused'}
 
   /users/{name}:
@@ -1394,14 +1395,14 @@ paths:
           application/json:
             schema:
               type: object
-              description: One of `password`, `credential` and `generate`; or only a role or a signing secret
+              description: One of `password`, `credential` and `generate`, or only a role or a signing secret
               properties:
                 password: {type: string, format: password}
-                credential: {type: string, description: As an authenticator encoded it}
+                credential: {type: string, description: A credential already encoded by an authenticator}
                 generate: {type: boolean}
-                signingSecret: {type: [string, 'null'], format: password, description: 'What RocketMQ clients sign with; stored as it is. Null: none'}
+                signingSecret: {type: [string, 'null'], format: password, description: The secret with which RocketMQ clients sign requests. It is stored unhashed. Null means no secret}
                 generateSigningSecret: {type: boolean}
-                role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null: only rules of its own'}
+                role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null if the user has no role, so that only its rules apply'}
               additionalProperties: false
       responses:
         '200':
@@ -1413,9 +1414,9 @@ paths:
                 required: [name, first]
                 properties:
                   name: {type: string}
-                  secret: {type: string, description: With `generate`; never shown again}
-                  signingSecret: {type: string, description: With `generateSigningSecret`; never shown again}
-                  first: {type: boolean, description: Whether every client could do everything until now}
+                  secret: {type: string, description: 'Returned for `generate`, and never shown again'}
+                  signingSecret: {type: string, description: 'Returned for `generateSigningSecret`, and never shown again'}
+                  first: {type: boolean, description: True if all clients had full access before this request}
                   warning: {$ref: '#/components/schemas/UsersFileWarning'}
         default: {$ref: '#/components/responses/Refused'}
     delete:
@@ -1445,7 +1446,7 @@ paths:
       operationId: addRule
       tags: [access]
       summary: Add a rule
-      description: Needs `alter` on its user.
+      description: Needs `alter` on the user to whom the rule applies.
       parameters: [{$ref: '#/components/parameters/tenant'}]
       requestBody:
         required: true
@@ -1453,13 +1454,13 @@ paths:
           application/json:
             schema:
               type: object
-              description: Words are those of Rule, in any case
+              description: Accepts the same enum values as Rule, case-insensitively
               required: [principal, pattern]
               properties:
                 effect: {type: string, default: allow}
                 principal: {type: string, description: 'User:NAME, or User:*'}
                 host: {type: string, default: '*'}
-                resource: {type: string, default: topic, description: '`all` makes one rule for each kind that clients use'}
+                resource: {type: string, default: topic, description: '`all` creates one rule for each resource type that clients use'}
                 patternType: {type: string}
                 pattern: {type: string}
                 operation: {type: string, default: all}
@@ -1476,13 +1477,13 @@ paths:
                       - type: object
                         required: [first]
                         properties:
-                          first: {type: boolean, description: Whether every client could do everything until now}
+                          first: {type: boolean, description: True if all clients had full access before this request}
                           warning: {$ref: '#/components/schemas/UsersFileWarning'}
                   - type: object
                     required: [rules, first]
                     properties:
                       rules: {type: array, items: {$ref: '#/components/schemas/Rule'}}
-                      first: {type: boolean, description: Whether every client could do everything until now}
+                      first: {type: boolean, description: True if all clients had full access before this request}
                       warning: {$ref: '#/components/schemas/UsersFileWarning'}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -1490,11 +1491,11 @@ paths:
     get:
       operationId: checkRules
       tags: [access]
-      summary: Say whether a user may do something
+      summary: Check whether a user may perform an operation
       description: Needs `describe` on the user.
       parameters:
         - {$ref: '#/components/parameters/tenant'}
-        - {name: user, in: query, schema: {type: string}, description: 'Without it, an anonymous client'}
+        - {name: user, in: query, schema: {type: string}, description: 'If omitted, the check is for an anonymous client'}
         - {name: operation, in: query, required: true, schema: {type: string}}
         - {name: resource, in: query, schema: {type: string, default: topic}}
         - {name: name, in: query, required: true, schema: {type: string}}
@@ -1510,7 +1511,7 @@ paths:
                 properties:
                   allowed: {type: boolean}
                   reason: {type: string}
-                  rules: {type: array, items: {$ref: '#/components/schemas/Rule'}, description: Those that decide}
+                  rules: {type: array, items: {$ref: '#/components/schemas/Rule'}, description: The rules that determine the result}
         default: {$ref: '#/components/responses/Refused'}
 
   /rules/{id}:
@@ -1519,7 +1520,7 @@ paths:
       operationId: deleteRule
       tags: [access]
       summary: Remove a rule
-      description: Needs `alter` on its user.
+      description: Needs `alter` on the user to whom the rule applies.
       responses:
         '200': {$ref: '#/components/responses/AccessRemoved'}
         default: {$ref: '#/components/responses/Refused'}
@@ -1528,7 +1529,7 @@ paths:
     get:
       operationId: readAudit
       tags: [access]
-      summary: Read who changed what
+      summary: Read the audit log
       description: Needs `describe` on the cluster resource `audit`.
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -1545,19 +1546,19 @@ paths:
                 required: [events, older, next]
                 properties:
                   events: {type: array, items: {$ref: '#/components/schemas/AuditEvent'}, description: Newest first}
-                  older: {type: [string, 'null'], description: The `before` of the next page}
-                  next: {type: string, description: The `from` to go on with}
+                  older: {type: [string, 'null'], description: The value to pass as `before` for the next page}
+                  next: {type: string, description: The value to pass as `from` in the next request}
             text/event-stream:
               schema:
                 type: string
-                description: 'Each event has such an answer as `data` and its `next` as `id`; a refusal is `event: error`'
+                description: 'Each event has the JSON response as its `data` and the `next` value as its `id`. An error is sent as `event: error`'
         default: {$ref: '#/components/responses/Refused'}
 
   /cluster:
     get:
       operationId: getCluster
       tags: [broker]
-      summary: Say which broker this is
+      summary: Show the broker's identity
       description: Needs `describe` on the cluster resource `broker`.
       responses:
         '200':
@@ -1610,7 +1611,7 @@ paths:
     get:
       operationId: getHealth
       tags: [broker]
-      summary: Say whether it serves
+      summary: Show the broker's health
       description: The alarms name topics, directories and causes only for callers with `describe` on the cluster resource `broker`.
       responses:
         '200':
@@ -1628,12 +1629,12 @@ paths:
                   degraded: {type: array, items: {type: string}, description: The messages of the alarms}
                   alarms:
                     type: array
-                    description: What an operator must correct
+                    description: Conditions that an operator must correct
                     items:
                       type: object
                       required: [name, message]
                       properties:
-                        name: {type: string, description: 'The kind, such as `disk-full`'}
+                        name: {type: string, description: 'The alarm type, such as `disk-full`'}
                         message: {type: string}
         default: {$ref: '#/components/responses/Refused'}
 
@@ -1656,12 +1657,12 @@ paths:
                 required: [intervalMillis, next, samples]
                 properties:
                   intervalMillis: {type: integer, format: int64}
-                  next: {type: integer, format: int64, description: The `from` to go on with}
+                  next: {type: integer, format: int64, description: The value to pass as `from` in the next request}
                   samples: {type: array, items: {$ref: '#/components/schemas/Sample'}, description: Oldest first}
             text/event-stream:
               schema:
                 type: string
-                description: 'Each event has such an answer as `data` and its `next` as `id`; a refusal is `event: error`'
+                description: 'Each event has the JSON response as its `data` and the `next` value as its `id`. An error is sent as `event: error`'
         default: {$ref: '#/components/responses/Refused'}
 
   /storage:
@@ -1698,10 +1699,10 @@ paths:
                         directory: {type: string}
                         id: {type: [string, 'null']}
                         online: {type: boolean}
-                        reason: {type: [string, 'null'], description: Why it is offline}
+                        reason: {type: [string, 'null'], description: The reason why the directory is offline}
                         path: {type: string}
-                        full: {type: boolean, description: 'Whether its partitions refuse publishers for lack of space'}
-                        totalBytes: {type: [integer, 'null'], format: int64, description: 'Of its file system'}
+                        full: {type: boolean, description: True if the directory's partitions refuse publishes for lack of space}
+                        totalBytes: {type: [integer, 'null'], format: int64, description: The size of the directory's file system}
                         freeBytes: {type: [integer, 'null'], format: int64}
                         partitions: {type: integer}
         default: {$ref: '#/components/responses/Refused'}
@@ -1711,7 +1712,7 @@ paths:
     post:
       operationId: checkStorage
       tags: [broker]
-      summary: Read back all that an engine keeps
+      summary: Verify all data in a storage engine by reading it
       description: Needs `alter` on the cluster resource `broker`.
       responses:
         '200':
@@ -1735,8 +1736,8 @@ paths:
                         partition: {type: [integer, 'null']}
                         directory: {type: string}
                         file: {type: string}
-                        fromOffset: {type: integer, format: int64, description: '-1: unknown'}
-                        toOffset: {type: integer, format: int64, description: One past the last}
+                        fromOffset: {type: integer, format: int64, description: 'The first offset, or -1 if unknown'}
+                        toOffset: {type: integer, format: int64, description: The end offset (exclusive)}
                         problem: {type: string}
                         remedy: {type: string}
                   unchecked:
@@ -1748,7 +1749,7 @@ paths:
     post:
       operationId: createBackup
       tags: [broker]
-      summary: Write a backup; answers when it is complete
+      summary: Write a backup and respond when it is complete
       description: Needs `alter` on the cluster resource `broker`.
       requestBody:
         required: true
@@ -1757,7 +1758,7 @@ paths:
             schema:
               type: object
               required: [file]
-              properties: {file: {type: string, description: An absolute path on the broker's machine that does not exist}}
+              properties: {file: {type: string, description: An absolute path on the broker's machine. The file must not exist yet}}
               additionalProperties: false
       responses:
         '200':
@@ -1780,28 +1781,28 @@ paths:
     get:
       operationId: getOpenApi
       tags: [broker]
-      summary: This document
+      summary: Get this OpenAPI document
       responses:
         '200': {description: OK, content: {application/json: {schema: {type: object, additionalProperties: true}}}}
         default: {$ref: '#/components/responses/Refused'}
 components:
   securitySchemes:
-    bearer: {type: http, scheme: bearer, description: 'The admin token, the session of a login, or a JSON Web Token'}
+    bearer: {type: http, scheme: bearer, description: 'The admin token, a session token from a login, or a JSON Web Token'}
     basic: {type: http, scheme: basic}
   parameters:
     tenant: {name: tenant, in: query, schema: {type: string, default: default}}
-    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}, description: Rows of a page}
-    after: {name: after, in: query, schema: {type: string}, description: The `next` of the page before}
-    search: {name: search, in: query, schema: {type: string}, description: 'A part of the name, in any case'}
-    groupProtocol: {name: protocol, in: query, schema: {type: string}, description: 'Only groups of this protocol. Without it, a name that both have means the group of kafka, not of rocketmq'}
-    valueBytes: {name: valueBytes, in: query, schema: {type: integer, minimum: 0}, description: Longer values are cut to this length}
+    limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}, description: Maximum number of rows per page}
+    after: {name: after, in: query, schema: {type: string}, description: The `next` value of the previous page}
+    search: {name: search, in: query, schema: {type: string}, description: A case-insensitive substring of the name}
+    groupProtocol: {name: protocol, in: query, schema: {type: string}, description: 'Selects groups of this protocol only. If omitted, a name that exists in both protocols refers to the kafka group, not the rocketmq group'}
+    valueBytes: {name: valueBytes, in: query, schema: {type: integer, minimum: 0}, description: Longer values are truncated to this number of bytes}
     bundleId:
       name: id
       in: query
       schema: {type: string}
-      description: Instead of a body, the bundle of this plugin that came with the broker
-    signature: {name: signature, in: query, schema: {type: string}, description: 'Ed25519 over the bundle, in Base64'}
-    file: {name: file, in: query, schema: {type: string}, description: What messages call the bundle}
+      description: The id of a plugin shipped with the broker, whose bundle is used instead of a request body
+    signature: {name: signature, in: query, schema: {type: string}, description: 'The Ed25519 signature of the bundle, in Base64'}
+    file: {name: file, in: query, schema: {type: string}, description: The name of the bundle to use in messages}
     name: {name: name, in: path, required: true, schema: {type: string}}
     id: {name: id, in: path, required: true, schema: {type: string}}
     task: {name: task, in: path, required: true, schema: {type: integer, minimum: 0}}
@@ -1810,14 +1811,14 @@ components:
     AccessRemoved: {description: Removed, content: {application/json: {schema: {type: object, properties: {warning: {$ref: '#/components/schemas/UsersFileWarning'}}}}}}
     Done: {description: Done, content: {application/json: {schema: {type: object}}}}
     Refused:
-      description: '400 correct the request, 401 log in, 403 no rule allows it, 404 no such thing, 409 exists or is in use, 413 too large, 500 an operator must act, 503 try again'
+      description: '400 invalid request, 401 authentication required, 403 not authorized, 404 not found, 409 already exists or in use, 413 too large, 500 operator action required, 503 temporarily unavailable (retry)'
       content: {application/json: {schema: {$ref: '#/components/schemas/Refusal'}}}
     TopicDetails: {description: The topic, content: {application/json: {schema: {$ref: '#/components/schemas/TopicDetails'}}}}
     Connector: {description: The connector, content: {application/json: {schema: {$ref: '#/components/schemas/Connector'}}}}
     ConnectorPositions:
-      description: Its positions, by partition
+      description: The connector's positions, by partition
       content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorPositions'}}}
-    ConnectorTest: {description: What came of it, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
+    ConnectorTest: {description: The test result, content: {application/json: {schema: {$ref: '#/components/schemas/ConnectorTest'}}}}
     Plugin: {description: The plugin, content: {application/json: {schema: {$ref: '#/components/schemas/Plugin'}}}}
   schemas:
     UsersFileWarning: {type: string, description: Present if users.yaml will undo the change at the next start}
@@ -1825,23 +1826,23 @@ components:
       type: object
       required: [reason, message]
       properties:
-        reason: {type: string, description: 'A fixed word, such as NOT_AUTHORIZED or UNKNOWN_TOPIC; later releases may add some'}
-        message: {type: string, description: For people}
-    Next: {type: [string, 'null'], description: The `after` of the next page; null on the last}
+        reason: {type: string, description: 'A stable error code, such as NOT_AUTHORIZED or UNKNOWN_TOPIC. Later releases may add codes'}
+        message: {type: string, description: A human-readable error message}
+    Next: {type: [string, 'null'], description: 'The value to pass as `after` for the next page, or null on the last page'}
     Texts: {type: object, additionalProperties: {type: string}}
     Settings:
       type: object
       additionalProperties: {type: [string, number, boolean, array, 'null']}
-      description: A list is joined by commas. Null means the default
+      description: A list value is joined with commas. Null selects the default
     Identity:
       type: object
       required: [user, tenant, role, owner, expires]
       properties:
         user: {type: string}
         tenant: {type: string}
-        role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null: only rules of its own'}
-        owner: {type: boolean, description: 'Whether it is the owner of the data directory, who may do everything'}
-        expires: {type: [integer, 'null'], format: int64, description: When the session ends if it is not used; milliseconds since 1970}
+        role: {type: [string, 'null'], enum: [reader, operator, administrator, null], description: 'Null if the user has no role, so that only its rules apply'}
+        owner: {type: boolean, description: 'True if the caller is the owner of the data directory, who has full access'}
+        expires: {type: [integer, 'null'], format: int64, description: 'The time at which the session expires if it is not used, in milliseconds since the Unix epoch'}
     Topic:
       type: object
       required: [name, id, partitions, durability, internal, autoCreated, messages, bytes, lastTimestamp]
@@ -1852,10 +1853,10 @@ components:
         durability: {type: string, enum: [NONE, MEMORY, OS, DISK]}
         internal: {type: boolean}
         autoCreated: {type: boolean}
-        configs: {$ref: '#/components/schemas/Texts', description: Those set on the topic; needs `describe_configs`}
-        messages: {type: integer, format: int64, description: Offsets from start to end; a compacted topic holds fewer}
+        configs: {$ref: '#/components/schemas/Texts', description: The configs set on the topic. Needs `describe_configs`}
+        messages: {type: integer, format: int64, description: The number of offsets from start to end. A compacted topic contains fewer messages}
         bytes: {type: integer, format: int64}
-        lastTimestamp: {type: [integer, 'null'], format: int64, description: Greatest timestamp of a record; milliseconds since 1970}
+        lastTimestamp: {type: [integer, 'null'], format: int64, description: 'The highest record timestamp, in milliseconds since the Unix epoch'}
     TopicDetails:
       allOf:
         - {$ref: '#/components/schemas/Topic'}
@@ -1863,16 +1864,16 @@ components:
           required: [partitionDetails, names, hiddenByTransactions]
           properties:
             configsInForce: {$ref: '#/components/schemas/Texts'}
-            configsReadable: {$ref: '#/components/schemas/Texts', description: 'Durations and sizes in force, for people: `7 d`, `about 1 MiB`, `unlimited`'}
-            hiddenByTransactions: {type: integer, format: int64, description: Offsets that readers of committed records cannot see yet}
+            configsReadable: {$ref: '#/components/schemas/Texts', description: 'The effective durations and sizes in human-readable form, such as `7 d`, `about 1 MiB` or `unlimited`'}
+            hiddenByTransactions: {type: integer, format: int64, description: The number of offsets that readers of committed records cannot see yet}
             partitionDetails: {type: array, items: {$ref: '#/components/schemas/Partition'}}
             names:
               type: object
               additionalProperties: {$ref: '#/components/schemas/Texts'}
-              description: 'What the clients of each running protocol call it. mqtt: publish, filter; kafka: topic; amqp: exchange, routingKey, bindingKey'
+              description: 'The names by which clients of each running protocol address the topic. mqtt: publish, filter; kafka: topic; amqp: exchange, routingKey, bindingKey'
     Partition:
       type: object
-      description: Offsets, size and generations only while it is served
+      description: Offsets, size and generations are present only while the partition is available
       required: [partition, leader, server, shard, leaderEpoch, serving]
       properties:
         partition: {type: integer}
@@ -1902,7 +1903,7 @@ components:
       properties:
         name: {type: string}
         value: {type: [string, 'null']}
-        valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
+        valueBase64: {type: string, contentEncoding: base64, description: Replaces `value` if the value is not valid UTF-8}
     Message:
       type: object
       required: [topic, partition, offset, timestamp, address, valueBytes, headers, retained, qos]
@@ -1910,30 +1911,30 @@ components:
         topic: {type: string}
         partition: {type: integer}
         offset: {type: integer, format: int64}
-        timestamp: {type: integer, format: int64, description: Milliseconds since 1970}
-        address: {type: string, description: Its MQTT topic}
+        timestamp: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
+        address: {type: string, description: The MQTT topic of the message}
         key: {type: [string, 'null']}
-        keyBase64: {type: string, contentEncoding: base64, description: 'Instead of `key`, if it is not UTF-8'}
+        keyBase64: {type: string, contentEncoding: base64, description: Replaces `key` if the key is not valid UTF-8}
         value: {type: [string, 'null']}
-        valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
-        valueBytes: {type: integer, description: Length before it was cut}
+        valueBase64: {type: string, contentEncoding: base64, description: Replaces `value` if the value is not valid UTF-8}
+        valueBytes: {type: integer, description: The length of the value before truncation}
         headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
         retained: {type: boolean}
-        qos: {type: integer, minimum: 0, maximum: 2, description: '1 for protocols that have none'}
+        qos: {type: integer, minimum: 0, maximum: 2, description: '1 for protocols without QoS'}
         expirySeconds: {type: integer, format: int64}
     NewMessage:
       type: object
-      description: Needs `value`, which may be null, or `valueBase64`
+      description: Requires either `value`, which may be null, or `valueBase64`
       required: [topic]
       properties:
-        topic: {type: string, description: 'A topic, or an MQTT topic'}
+        topic: {type: string, description: A topic name or an MQTT topic}
         key: {type: [string, 'null']}
         keyBase64: {type: string, contentEncoding: base64}
         partition: {type: integer}
         value: {type: [string, 'null']}
         valueBase64: {type: string, contentEncoding: base64}
         headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
-        qos: {type: integer, minimum: 0, maximum: 2, description: Default 1. With 0 the answer does not wait for the disk}
+        qos: {type: integer, minimum: 0, maximum: 2, description: '1 by default. With 0, the response does not wait for the disk'}
         retain: {type: boolean}
         expirySeconds: {type: integer, format: int64, minimum: 0, maximum: 4294967295}
       additionalProperties: false
@@ -1941,17 +1942,17 @@ components:
       type: object
       required: [id, name, protocol, listener, address, user, tls, since]
       properties:
-        id: {type: string, description: Of the connection}
+        id: {type: string, description: The connection id}
         name: {type: string, description: Client id or connection name; may be empty}
         protocol: {type: string}
         listener: {type: string}
         address: {type: string}
-        user: {type: [string, 'null'], description: 'Null: anonymous'}
+        user: {type: [string, 'null'], description: Null for an anonymous client}
         tls: {type: boolean}
-        since: {type: integer, format: int64, description: Milliseconds since 1970}
+        since: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
     Will:
       type: object
-      description: Its value only for who may read its topic
+      description: The will's value is included only if the caller may read its topic
       required: [topic, valueBytes, qos, retain, delaySeconds]
       properties:
         topic: {type: string}
@@ -1966,22 +1967,22 @@ components:
       required: [clientId, user, connected, disconnectedSince, expirySeconds, inFlight, behind, behindExact, sharedBacklog]
       properties:
         clientId: {type: string}
-        user: {type: [string, 'null'], description: 'Null: anonymous'}
+        user: {type: [string, 'null'], description: Null for an anonymous client}
         connected: {type: boolean}
-        disconnectedSince: {type: [integer, 'null'], format: int64, description: Milliseconds since 1970}
-        expirySeconds: {type: [integer, 'null'], format: int64, description: 'Null: kept for ever'}
-        inFlight: {type: integer, description: Sent and not acknowledged}
-        behind: {type: integer, format: int64, description: Messages that wait for it}
+        disconnectedSince: {type: [integer, 'null'], format: int64, description: Milliseconds since the Unix epoch}
+        expirySeconds: {type: [integer, 'null'], format: int64, description: Null if the session never expires}
+        inFlight: {type: integer, description: The number of messages sent but not yet acknowledged}
+        behind: {type: integer, format: int64, description: The number of messages waiting for the session}
         behindExact: {type: boolean, description: False if `behind` is a lower bound}
-        sharedBacklog: {type: integer, format: int64, description: Messages that wait for any member of its shared subscriptions}
+        sharedBacklog: {type: integer, format: int64, description: The number of messages waiting for any member of the session's shared subscriptions}
     Group:
       type: object
       required: [name, protocol, state, lag]
       properties:
         name: {type: string}
-        protocol: {type: string, description: 'kafka, rocketmq'}
-        state: {type: string, description: 'As its protocol calls it: Stable, Empty, ...; Online, Offline'}
-        lag: {type: integer, format: int64, description: Over the partitions where it has a position}
+        protocol: {type: string, description: kafka or rocketmq}
+        state: {type: string, description: 'The protocol''s name for the state, such as Stable or Empty (Kafka), Online or Offline (RocketMQ)'}
+        lag: {type: integer, format: int64, description: The total lag over the partitions in which the group has an offset}
     Queue:
       type: object
       required: [name, durable, sharedSubscription, ready, unacknowledged, delayed, dead, consumers, oldest]
@@ -1992,12 +1993,12 @@ components:
         ready: {type: integer, format: int64}
         unacknowledged: {type: integer, format: int64}
         delayed: {type: integer, format: int64}
-        dead: {type: integer, format: int64, description: Not handed to its dead letter exchange yet}
+        dead: {type: integer, format: int64, description: The number of dead letters not yet published to the dead-letter exchange}
         consumers: {type: integer}
         oldest:
           type: integer
           format: int64
-          description: When the first ready message was published, -1 for none; milliseconds since 1970
+          description: The publish time of the first ready message in milliseconds since the Unix epoch, or -1 if there is none
     TopicConsumer:
       type: object
       required: [kind, name, protocol, id, consumers, backlog]
@@ -2005,9 +2006,9 @@ components:
         kind: {type: string, enum: [group, queue, subscriber]}
         name: {type: string}
         protocol: {type: [string, 'null']}
-        id: {type: [string, 'null'], description: 'Of a subscriber''s connection'}
-        consumers: {type: integer, description: 'Connected members or consumers'}
-        backlog: {type: [integer, 'null'], format: int64, description: 'Messages of this topic that it has not finished; null if unknown'}
+        id: {type: [string, 'null'], description: The connection id of a subscriber}
+        consumers: {type: integer, description: The number of connected members or consumers}
+        backlog: {type: [integer, 'null'], format: int64, description: 'The number of this topic''s messages that the consumer has not finished, or null if unknown'}
     Transaction:
       type: object
       required: [topic, partition, producerId, producerEpoch, firstOffset, hidden, lastWrite, openSeconds]
@@ -2017,38 +2018,38 @@ components:
         producerId: {type: integer, format: int64}
         producerEpoch: {type: integer}
         firstOffset: {type: integer, format: int64}
-        hidden: {type: integer, format: int64, description: 'Offsets from its first to the end of the partition'}
-        lastWrite: {type: integer, format: int64, description: 'Milliseconds since 1970'}
-        openSeconds: {type: [integer, 'null'], format: int64, description: 'Known for the oldest transaction of a partition only; begins anew at a restart'}
+        hidden: {type: integer, format: int64, description: The number of offsets from the transaction's first offset to the end of the partition}
+        lastWrite: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
+        openSeconds: {type: [integer, 'null'], format: int64, description: Known only for the oldest transaction of a partition. Reset when the broker restarts}
     Retained:
       type: object
       required: [topic, timestamp, qos, valueBytes, expires]
       properties:
-        topic: {type: string, description: 'Its MQTT topic'}
-        timestamp: {type: integer, format: int64, description: Milliseconds since 1970}
+        topic: {type: string, description: The MQTT topic of the message}
+        timestamp: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
         qos: {type: integer}
         valueBytes: {type: integer}
-        expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since 1970; null for never'}
+        expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since the Unix epoch, or null if the message never expires'}
     DelayedTopic:
       type: object
       required: [topic, delayed, undecided, nextDue]
       properties:
         topic: {type: string}
         delayed: {type: integer, format: int64}
-        undecided: {type: integer, format: int64, description: 'Messages that wait for the outcome of a RocketMQ transaction'}
-        nextDue: {type: [integer, 'null'], format: int64, description: 'Milliseconds since 1970'}
+        undecided: {type: integer, format: int64, description: The number of messages waiting for the outcome of a RocketMQ transaction}
+        nextDue: {type: [integer, 'null'], format: int64, description: Milliseconds since the Unix epoch}
     DelayedMessage:
       type: object
       required: [id, partition, due]
       properties:
         id: {type: integer, format: int64}
         partition: {type: integer}
-        due: {type: integer, format: int64, description: 'Milliseconds since 1970'}
+        due: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
         key: {type: [string, 'null']}
-        keyBase64: {type: string, contentEncoding: base64, description: 'Instead of `key`, if it is not UTF-8'}
+        keyBase64: {type: string, contentEncoding: base64, description: Replaces `key` if the key is not valid UTF-8}
         value: {type: [string, 'null']}
-        valueBase64: {type: string, contentEncoding: base64, description: 'Instead of `value`, if it is not UTF-8'}
-        valueBytes: {type: integer, description: 'Length before it was cut. Absent, like key and value, if the message is damaged or the caller may not read its MQTT topic'}
+        valueBase64: {type: string, contentEncoding: base64, description: Replaces `value` if the value is not valid UTF-8}
+        valueBytes: {type: integer, description: 'The length of the value before truncation. Omitted, like key and value, if the message is damaged or the caller may not read its MQTT topic'}
     Exchange:
       type: object
       required: [name, type, durable, autoDelete, internal, arguments, policy]
@@ -2084,7 +2085,7 @@ components:
       required: [name, topics, users]
       properties:
         name: {type: string}
-        topics: {type: integer, description: 'Without internal topics'}
+        topics: {type: integer, description: 'The number of topics, excluding internal topics'}
         users: {type: integer}
     Rule:
       type: object
@@ -2105,8 +2106,8 @@ components:
       required: [state, attempts, lastError, written, rejected, lastRejected, lag]
       properties:
         state: {type: string, enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
-        attempts: {type: integer, description: Starts since the last success}
-        lastError: {type: string, description: Empty if there was none}
+        attempts: {type: integer, description: The number of starts since the last success}
+        lastError: {type: string, description: Empty if there was no error}
         written: {type: integer, format: int64}
         rejected: {type: integer, format: int64}
         lastRejected: {type: array, items: {type: string}}
@@ -2151,11 +2152,11 @@ components:
         settings: {$ref: '#/components/schemas/Settings'}
         paused: {type: boolean}
       additionalProperties: false
-    ConnectorTest: {type: object, required: [ok, message], properties: {ok: {type: boolean}, message: {type: string, description: Why not}}}
+    ConnectorTest: {type: object, required: [ok, message], properties: {ok: {type: boolean}, message: {type: string, description: The reason if the test failed}}}
     SampleRecord:
       type: object
       properties:
-        topic: {type: string, description: A topic or a whole MQTT topic; by default the sink's first topic}
+        topic: {type: string, description: A topic name or a full MQTT topic. The sink's first topic by default}
         key: {type: string}
         value: {type: string, description: Absent for a tombstone}
         headers:
@@ -2177,7 +2178,7 @@ components:
               topic: {type: string}
               partition: {type: integer}
               offset: {type: integer, format: int64}
-              action: {type: string, description: 'The operation of the sink, `reject`, `skip`, or `receive` if the sink has no preview'}
+              action: {type: string, description: 'The sink''s operation, `reject`, `skip`, or `receive` if the sink has no preview'}
               target: {type: string}
               content: {type: string}
               note: {type: string}
@@ -2202,9 +2203,9 @@ components:
         licence: {type: string}
         capabilities: {type: array, items: {type: string}}
         bundle: {type: string}
-        shipped: {type: boolean, description: Whether it came with the broker}
-        signer: {type: [string, 'null'], description: Name of the trusted key}
-        reason: {type: [string, 'null'], description: Why it does not run}
+        shipped: {type: boolean, description: True if the plugin is shipped with the broker}
+        signer: {type: [string, 'null'], description: The name of the trusted key that signed the bundle}
+        reason: {type: [string, 'null'], description: The reason why the plugin is not running}
         note: {type: [string, 'null']}
     PluginPlan:
       type: object
@@ -2217,10 +2218,10 @@ components:
         installedVersion: {type: [string, 'null']}
         licence: {type: string}
         capabilities: {type: array, items: {type: string}}
-        newCapabilities: {type: array, items: {type: string}, description: Those that the installed version lacks}
+        newCapabilities: {type: array, items: {type: string}, description: The capabilities that the installed version does not have}
         listeners: {type: array, items: {type: string}}
-        upgrade: {type: string, enum: [live, restart], description: When it takes effect}
-        usedBy: {type: array, items: {type: string}, description: What needs the installed version now}
+        upgrade: {type: string, enum: [live, restart], description: When the upgrade takes effect}
+        usedBy: {type: array, items: {type: string}, description: The current dependents of the installed version}
     Node:
       type: object
       required: [id, endpoints]
@@ -2236,7 +2237,7 @@ components:
       type: object
       required: [time, protocols, topics, sessions, retained, queuedMessages, appendedBytes, heapBytes, cpu]
       properties:
-        time: {type: integer, format: int64, description: Milliseconds since 1970}
+        time: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
         protocols:
           type: object
           additionalProperties:
@@ -2253,22 +2254,22 @@ components:
         sessions: {type: integer, format: int64}
         retained: {type: integer, format: int64}
         queuedMessages: {type: integer, format: int64}
-        appendedBytes: {type: number, description: Per second}
+        appendedBytes: {type: number, description: Bytes appended per second}
         heapBytes: {type: integer, format: int64}
-        cpu: {type: number, description: In cores}
+        cpu: {type: number, description: CPU usage in cores}
     AuditEvent:
       type: object
       required: [id, time, user, owner, tenant, address, protocol, method, path, query, details, status]
       properties:
         id: {type: integer, format: int64}
-        time: {type: integer, format: int64, description: Milliseconds since 1970}
+        time: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
         user: {type: string}
         owner: {type: boolean}
         tenant: {type: string}
         address: {type: string}
-        protocol: {type: string, description: How the request came}
+        protocol: {type: string, description: The protocol over which the request arrived}
         method: {type: string}
         path: {type: string}
         query: {$ref: '#/components/schemas/Texts'}
-        details: {type: [object, 'null'], additionalProperties: true, description: 'The body, without secrets and payloads'}
+        details: {type: [object, 'null'], additionalProperties: true, description: 'The request body, without secrets and payloads'}
         status: {type: integer}

@@ -22,7 +22,7 @@ public final class KafkaFlow {
     private static final long TICK_NANOS = 1_000_000;
     private static final long TICKS_PER_SECOND = 1_000;
 
-    private final Histogram latencies = new Histogram(LONGEST_NANOS, 3); // of the sender's thread
+    private final Histogram latencies = new Histogram(LONGEST_NANOS, 3); // sender thread only
     private final AtomicLong answered = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
     private final KafkaProducer<byte[], byte[]> producer;
@@ -45,7 +45,7 @@ public final class KafkaFlow {
         perTick = options.number("rate") / TICKS_PER_SECOND;
     }
 
-    /** Runs as the class says; prints one line {@code RESULT key=value ...}. */
+    /** Runs the benchmark and prints one line, {@code RESULT key=value ...}. */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         var flow = new KafkaFlow(options);

@@ -91,7 +91,7 @@ public final class KafkaPaced {
         }
     }
 
-    /** The latencies of at least so many records. */
+    /** Receives at least {@code count} records and returns their latencies. */
     private static Histogram receive(KafkaConsumer<byte[], byte[]> consumer, long count) {
         var latencies = new Histogram(3);
         while (latencies.getTotalCount() < count) {

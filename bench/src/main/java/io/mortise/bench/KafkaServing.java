@@ -26,7 +26,10 @@ public final class KafkaServing {
 
     private KafkaServing() {}
 
-    /** Prints {@code RESULT served_at_ms=... lost=...}: wall time, and offsets given twice. */
+    /**
+     * Prints {@code RESULT served_at_ms=... lost=...}: the wall-clock time at which all partitions
+     * had acknowledged again, and the number of offsets that were assigned twice.
+     */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         String topic = options.text("topic");
@@ -58,7 +61,7 @@ public final class KafkaServing {
         }
     }
 
-    /** The sum of the offsets that the records got. */
+    /** Writes one record to each partition and returns the sum of the assigned offsets. */
     private static long writeToEach(
             KafkaProducer<byte[], byte[]> producer, String topic, int partitions)
             throws ExecutionException, InterruptedException {

@@ -15,7 +15,8 @@ public final class ManyRuns {
     private ManyRuns() {}
 
     /**
-     * Arguments: how many, the tool's class, the tool's arguments. Exits with 1 if a run throws.
+     * Takes the number of instances, the tool's class name and the tool's arguments. Exits with 1
+     * if an instance throws.
      */
     public static void main(String[] arguments) throws Exception {
         Method tool = Class.forName(arguments[1]).getMethod("main", String[].class);

@@ -29,19 +29,19 @@ abstract class MqttClient extends ChannelInboundHandlerAdapter {
         this.clientId = clientId;
     }
 
-    /** The broker accepted the connection. */
+    /** Called when the broker has accepted the connection. */
     abstract void connected();
 
-    /** The broker accepted the subscription. */
+    /** Called when the broker has accepted the subscription. */
     void subscribed() {}
 
-    /** A PUBACK arrived. */
+    /** Called for each PUBACK. */
     void acknowledged() {}
 
-    /** A message arrived: its payload lies at {@code index}. */
+    /** Called for each received message. The payload starts at {@code index}. */
     void message(ByteBuf buffer, int index, int length) {}
 
-    /** Everything that one read brought was handled. */
+    /** Called after all packets of one read have been handled. */
     void turnEnded() {}
 
     ChannelHandlerContext context() {

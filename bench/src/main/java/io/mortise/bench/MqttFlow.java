@@ -78,7 +78,7 @@ public final class MqttFlow {
         this.publishers = new Publisher[options.number("pairs", 8)];
     }
 
-    /** Runs as the class says; prints one line {@code RESULT key=value ...}. */
+    /** Runs the benchmark and prints one line, {@code RESULT key=value ...}. */
     public static void main(String[] arguments) throws Exception {
         Options options = new Options(arguments);
         var group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
@@ -114,7 +114,7 @@ public final class MqttFlow {
             dial(group, address, publisher);
         }
         if (!left.await(30, TimeUnit.SECONDS)) {
-            throw new IllegalStateException(left.getCount() + " connections never came up");
+            throw new IllegalStateException(left.getCount() + " connections were not established");
         }
     }
 
@@ -190,7 +190,7 @@ public final class MqttFlow {
         }
     }
 
-    /** Sends what is due, one publisher after the other. */
+    /** Sends the messages that are due, using the publishers in turn. */
     private void tick() {
         while (publishing && tickNanos <= System.nanoTime()) {
             int share = Math.max(1, perTick / publishers.length);
@@ -208,7 +208,7 @@ public final class MqttFlow {
         return new Counts(sent, received, reordered, hash);
     }
 
-    /** Waits until everything has arrived, at most ten seconds. */
+    /** Waits up to ten seconds for all messages to arrive. */
     private Counts settle() throws Exception {
         Counts counts = loop.submit(() -> counts(false, false)).get();
         for (int i = 0; i < 200 && counts.received < counts.sent; i++) {

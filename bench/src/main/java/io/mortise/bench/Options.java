@@ -5,7 +5,7 @@ package io.mortise.bench;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Arguments of the form --key=value. */
+/** Command-line arguments of the form {@code --key=value}. */
 public final class Options {
     private final Map<String, String> values = new HashMap<>();
 
@@ -13,7 +13,7 @@ public final class Options {
         for (String argument : arguments) {
             int equals = argument.indexOf('=');
             if (!argument.startsWith("--") || equals < 0) {
-                throw new IllegalArgumentException("not --key=value: " + argument);
+                throw new IllegalArgumentException("expected --key=value, but got: " + argument);
             }
             values.put(argument.substring(2, equals), argument.substring(equals + 1));
         }

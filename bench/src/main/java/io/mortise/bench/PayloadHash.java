@@ -9,12 +9,12 @@ package io.mortise.bench;
 final class PayloadHash {
     private PayloadHash() {}
 
-    /** Hash of one generated payload, by the three numbers in it. */
+    /** Returns the hash of a generated payload, computed from the three numbers in it. */
     static long of(long stampNanos, int publisher, int sequence) {
         return mix(stampNanos ^ mix(((long) publisher << 32) | (sequence & 0xFFFF_FFFFL)));
     }
 
-    /** Hash of any bytes. */
+    /** Returns the hash of an arbitrary payload. */
     static long of(byte[] bytes) {
         long hash = bytes.length;
         for (byte next : bytes) {

@@ -32,12 +32,12 @@ public final class PipelineFlow {
     private static final int DEVICES = 8;
     private static final int ROWS_PER_TRANSACTION = 500;
 
-    /** Unacknowledged messages of one device. */
+    /** The maximum number of unacknowledged messages per device. */
     private static final int CREDIT = 100;
 
     private static final String NOTE = "a reading of a device in hall nine, ".repeat(26);
 
-    /** What JsonConverter needs before a document for a sink that wants schemas. */
+    /** The prefix that JsonConverter requires before a document if the sink needs a schema. */
     private static final String SCHEMA =
             """
             {"schema":{"type":"struct","fields":[{"field":"id","type":"int64"},\
@@ -143,7 +143,8 @@ public final class PipelineFlow {
                     .sync();
         }
         if (!unacknowledged.await(5, TimeUnit.MINUTES)) {
-            throw new IllegalStateException(unacknowledged.getCount() + " are not acknowledged");
+            throw new IllegalStateException(
+                    unacknowledged.getCount() + " messages were not acknowledged");
         }
     }
 

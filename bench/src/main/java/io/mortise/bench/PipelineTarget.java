@@ -41,23 +41,29 @@ abstract class PipelineTarget implements AutoCloseable {
     @Override
     public abstract void close() throws SQLException;
 
-    /** Waits until there are so many rows; counting gets a fifth of the server's time at most. */
+    /**
+     * Waits until the target has {@code rows} rows. The polling uses at most a fifth of the
+     * server's time.
+     */
     final void await(long rows) throws SQLException, InterruptedException {
         long asked = System.nanoTime();
         long deadline = asked + TimeUnit.MINUTES.toNanos(5);
         while (count() < rows) {
             if (asked > deadline) {
-                throw new IllegalStateException(count() + " rows, not " + rows);
+                throw new IllegalStateException(count() + " rows arrived, expected " + rows);
             }
             TimeUnit.NANOSECONDS.sleep(Math.max(100_000_000, 4 * (System.nanoTime() - asked)));
             asked = System.nanoTime();
         }
     }
 
-    /** Fails unless number and sum of the ids are those of 0 to {@code rows}, exclusive. */
+    /**
+     * Verifies that the count and the sum of the ids match the range from 0 to {@code rows},
+     * exclusive.
+     */
     final void check(long rows) throws SQLException {
         if (count() != rows || sumOfIds() != rows * (rows - 1) / 2) {
-            throw new IllegalStateException("the rows are not those that were published");
+            throw new IllegalStateException("the rows do not match the published documents");
         }
     }
 

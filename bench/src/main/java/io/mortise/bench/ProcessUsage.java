@@ -17,14 +17,14 @@ final class ProcessUsage {
 
     private ProcessUsage() {}
 
-    /** Seconds of CPU so far. */
+    /** Returns the CPU time that the process has used, in seconds. */
     static double cpuSeconds(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME])) / TICKS_PER_SECOND;
     }
 
-    /** Mebibytes of memory that are resident now. */
+    /** Returns the resident set size of the process, in MiB. */
     static long rssMebibytes(long pid) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
             if (line.startsWith("VmRSS:")) {

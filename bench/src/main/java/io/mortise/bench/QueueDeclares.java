@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 public final class QueueDeclares {
     private static final String EXCHANGE = "declares";
 
-    /** A broker may listen before it is ready. */
+    /** The handshake timeout. It is long because a broker may listen before it is ready. */
     private static final int HANDSHAKE_MILLIS = 60_000;
 
     private final List<Connection> connections = new ArrayList<>();
@@ -48,7 +48,10 @@ public final class QueueDeclares {
         void ask(Channel channel, String queue) throws IOException;
     }
 
-    /** Options: {@code port}, {@code connections}, {@code queues} of all of them together. */
+    /**
+     * Takes the options {@code port}, {@code connections} and {@code queues} (the total over all
+     * connections).
+     */
     public static void main(String[] arguments) throws Exception {
         Options options = new Options(arguments);
         QueueDeclares bench =
@@ -79,7 +82,7 @@ public final class QueueDeclares {
     private static void delete(Channel channel, String queue) throws IOException {
         DeleteOk deleted = channel.queueDelete(queue);
         if (deleted.getMessageCount() != 0) {
-            throw new IOException("there were messages in " + queue);
+            throw new IOException("unexpected messages in queue " + queue);
         }
     }
 

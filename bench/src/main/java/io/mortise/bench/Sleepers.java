@@ -42,13 +42,13 @@ public final class Sleepers {
         this.devices = options.number("devices");
     }
 
-    /** Runs as the class says; prints one line {@code RESULT key=value ...}. */
+    /** Runs the benchmark and prints one line, {@code RESULT key=value ...}. */
     public static void main(String[] arguments) throws IOException {
         Options options = new Options(arguments);
         int records = options.number("records");
         String prefix = options.text("prefix");
         int sessions = options.number("sessions", 100);
-        new Sleepers(options, prefix + "-warm", records / 4).run(sessions); // for the compiler
+        new Sleepers(options, prefix + "-warm", records / 4).run(sessions); // JIT warm-up
         System.out.println("RESULT " + new Sleepers(options, prefix, records).run(sessions));
     }
 
@@ -64,7 +64,10 @@ public final class Sleepers {
         return wake("scan", 0, scanning) + wake("name", 0, 1) + wake("name", 1, 1 + sessions);
     }
 
-    /** So many sessions come back, one after the other: time and CPU of the broker for each. */
+    /**
+     * Reconnects the sessions one at a time, and reports the catch-up time and the broker's CPU
+     * time per session.
+     */
     private String wake(String name, int from, int to) throws IOException {
         double[] millis = new double[to - from];
         double cpu = ProcessUsage.cpuSeconds(pid);
@@ -101,7 +104,7 @@ public final class Sleepers {
         }
     }
 
-    /** Every device in turn. */
+    /** Publishes the records, cycling through the devices. */
     private void publish() throws IOException {
         byte[] payload = new byte[PAYLOAD_BYTES];
         try (Wire wire = new Wire("publisher")) {
@@ -164,11 +167,11 @@ public final class Sleepers {
             out.write(text);
         }
 
-        /** The body of the next packet, which has to be of this type. */
+        /** Returns the body of the next packet, which must be of the given type. */
         byte[] await(int type) throws IOException {
             int first = in.readUnsignedByte();
             if (first >> 4 != type >> 4) {
-                throw new IOException("packet " + first + " came instead of " + type);
+                throw new IOException("received packet " + first + ", expected " + type);
             }
             int length = 0;
             int digit;

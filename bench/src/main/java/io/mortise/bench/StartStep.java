@@ -37,7 +37,7 @@ import java.util.random.RandomGenerator;
 public final class StartStep {
     private StartStep() {}
 
-    /** Arguments: the step, the data directory. */
+    /** Takes the step and the data directory as arguments. */
     public static void main(String[] arguments)
             throws IOException, InterruptedException, ConfigException {
         String step = arguments[0];
@@ -47,13 +47,13 @@ public final class StartStep {
                     case "jvm" -> List.of();
                     case "metadata" -> rooms(data, false);
                     case "felix" -> rooms(data, true);
-                    default -> throw new IllegalArgumentException("no step '" + step + "'");
+                    default -> throw new IllegalArgumentException("unknown step '" + step + "'");
                 };
         System.out.println("READY " + step + " holds " + held.size());
         new CountDownLatch(1).await();
     }
 
-    /** As io.mortise.kernel.broker.BrokerLifecycle does it. */
+    /** Opens the components in the same way as {@code BrokerLifecycle}. */
     private static List<Object> rooms(Path data, boolean felix)
             throws IOException, ConfigException {
         RandomGenerator random = SystemRandom.secure();
@@ -82,7 +82,7 @@ public final class StartStep {
         return List.of(directory, scheduler, metrics, metadata, framework(data));
     }
 
-    /** As io.mortise.kernel.plugin.OsgiFramework boots it. */
+    /** Boots the plugin framework in the same way as {@code OsgiFramework}. */
     private static Framework framework(Path data) throws IOException {
         Map<String, String> settings =
                 Map.of(

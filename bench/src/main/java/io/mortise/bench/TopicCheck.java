@@ -30,7 +30,7 @@ import java.util.SplittableRandom;
 public final class TopicCheck {
     private TopicCheck() {}
 
-    /** Exits with 0 if they agree, 1 if not. */
+    /** Exits with 0 if the topic matches the published messages, otherwise with 1. */
     public static void main(String[] arguments) {
         Options options = new Options(arguments);
         String kind = options.text("kind");

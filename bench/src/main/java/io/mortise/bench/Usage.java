@@ -21,7 +21,7 @@ public final class Usage {
 
     private Usage() {}
 
-    /** CPU of all threads so far. */
+    /** Returns the total CPU time of all threads. */
     public static long cpuNanos() {
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         return system.getProcessCpuTime();
@@ -46,7 +46,7 @@ public final class Usage {
                 / MIB;
     }
 
-    /** A line of /proc/self/status or /proc/self/io, in its own unit. */
+    /** Returns a value from /proc/self/status or /proc/self/io, in the unit of that file. */
     public static long line(String file, String key) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/self", file))) {
             if (line.startsWith(key + ":")) {
@@ -56,7 +56,7 @@ public final class Usage {
         throw new IOException("/proc/self/" + file + " has no " + key);
     }
 
-    /** Empties the page cache; false if this process may not. */
+    /** Drops the page cache. Returns false if this process lacks the permission. */
     public static boolean dropCaches() throws IOException, InterruptedException {
         new ProcessBuilder("sync").start().waitFor();
         try {
@@ -67,7 +67,7 @@ public final class Usage {
         }
     }
 
-    /** Bytes that a directory occupies on its disk. */
+    /** Returns the number of bytes that a directory occupies on disk. */
     public static long occupied(Path directory) throws IOException {
         var du = new ProcessBuilder("du", "-sB1", directory.toString()).start();
         String printed = new String(du.getInputStream().readAllBytes(), US_ASCII);

@@ -38,14 +38,14 @@ final class Deadlines {
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final List<Consumer> consumers = new ArrayList<>();
 
-    /** When each message was shown last, by number. */
+    /** The time of each message's last delivery, indexed by message number. */
     private final long[] shown = new long[(WARMUP_SECONDS + SECONDS + 1) * 1000 * PER_MILLI];
 
-    // Written on the loop.
+    // Written on the event loop.
     private final Histogram late = new Histogram(3);
     private boolean recording;
 
-    /** Of the publisher. */
+    /** How late the publisher woke up, in microseconds. */
     private final Histogram woken = new Histogram(3);
 
     Deadlines(QueueBed bed) {

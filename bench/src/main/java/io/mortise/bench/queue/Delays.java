@@ -114,7 +114,7 @@ final class Delays {
             publisher.send();
             publisher.await();
             if (System.currentTimeMillis() >= due) {
-                throw new IllegalStateException("it took too long to publish them");
+                throw new IllegalStateException("the messages became due during publishing");
             }
             workers.await(AT_ONCE);
             System.out.printf(

@@ -24,7 +24,7 @@ final class Keeper implements QueueListener, AutoCloseable {
         this.consumer = queue.consume(new ConsumerSpec(loop, messages, 0, true), this);
     }
 
-    /** Returns when it has all of them. */
+    /** Waits until the consumer has received all its messages. */
     void await() throws InterruptedException {
         missing.await();
     }

@@ -40,7 +40,9 @@ final class Publisher {
     private int building;
 
     /**
-     * @param bytes of each payload, 8 or more
+     * Creates a publisher for the topic.
+     *
+     * @param bytes the size of each payload, at least 8
      */
     Publisher(Topic topic, int bytes) {
         Partition led = topic.partition(0);
@@ -53,16 +55,16 @@ final class Publisher {
         value = Unpooled.wrappedBuffer(random);
     }
 
-    /** As many as whole batches hold. */
+    /** Rounds a number of messages down to a multiple of the batch size. */
     static int whole(int messages) {
         return messages - messages % PER_BATCH;
     }
 
     /**
-     * Publishes a message whose payload begins with its number, from 0 on, 8 bytes. It may wait for
-     * others of its batch until {@link #send}.
+     * Publishes a message whose payload begins with its 8-byte sequence number, starting at 0. The
+     * message may stay in an incomplete batch until {@link #send} is called.
      *
-     * @param dueMillis queues do not deliver it before; 0: at once
+     * @param dueMillis the earliest time at which queues deliver the message, or 0 for no delay
      */
     void publish(String key, long dueMillis) throws InterruptedException {
         value.setLong(0, number++);
@@ -72,7 +74,10 @@ final class Publisher {
         }
     }
 
-    /** Publishes whole batches of equal messages, as quickly as it goes; returns when on disk. */
+    /**
+     * Publishes full batches of identical messages at the maximum rate, and waits until they are
+     * durable.
+     */
     void repeat(int messages) throws InterruptedException {
         for (int i = 0; i < PER_BATCH; i++) {
             add("a", 0);
@@ -103,7 +108,7 @@ final class Publisher {
         building++;
     }
 
-    /** Sends what was joined so far. */
+    /** Sends the current batch. */
     void send() throws InterruptedException {
         if (building > 0) {
             building = 0;
@@ -112,7 +117,7 @@ final class Publisher {
         }
     }
 
-    /** Returns when all that was sent is on the disk. */
+    /** Waits until all sent messages are durable. */
     void await() throws InterruptedException {
         underWay.acquire(UNDER_WAY);
         underWay.release(UNDER_WAY);

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * An in-process broker with the segment engine, and the queue operations that the benchmarks need.
  */
 final class QueueBed implements AutoCloseable {
-    /** Shorter than by default, so that the disk soon shows what is kept because it is needed. */
+    /** Shorter than the default, so that disk usage soon reflects only the data still needed. */
     static final int RETENTION_CHECK_SECONDS = 5;
 
     private final Path data;
@@ -41,7 +41,7 @@ final class QueueBed implements AutoCloseable {
                 .start();
     }
 
-    /** Stops and starts; returns the seconds that the start took. */
+    /** Restarts the broker and returns the startup time in seconds. */
     double restart() throws IOException, InterruptedException {
         broker.close();
         long begun = System.nanoTime();
@@ -53,7 +53,7 @@ final class QueueBed implements AutoCloseable {
         return data;
     }
 
-    /** A new topic with one partition, DISK. */
+    /** Creates a topic with one partition and durability DISK. */
     Topic topic(String name, Map<String, String> config) {
         Map<String, String> all = new HashMap<>(config);
         all.put("durability", "DISK");
@@ -65,11 +65,11 @@ final class QueueBed implements AutoCloseable {
         return topic(name, Map.of());
     }
 
-    /** A topic that was there before. */
+    /** Returns an existing topic. */
     Topic findTopic(String name) {
         Topic found = broker.broker().topics().find(TenantId.DEFAULT, name);
         if (found == null) {
-            throw new IllegalStateException("topic " + name + " is gone");
+            throw new IllegalStateException("topic " + name + " does not exist");
         }
         return found;
     }
@@ -92,11 +92,11 @@ final class QueueBed implements AutoCloseable {
                 .toCompletableFuture();
     }
 
-    /** A queue that was there before. */
+    /** Returns an existing queue. */
     Queue findQueue(String name) {
         Queue found = QueuesPlugin.context().queues().find(TenantId.DEFAULT, name);
         if (found == null) {
-            throw new IllegalStateException("queue " + name + " is gone");
+            throw new IllegalStateException("queue " + name + " does not exist");
         }
         return found;
     }

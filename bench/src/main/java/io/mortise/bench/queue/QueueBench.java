@@ -43,7 +43,8 @@ public final class QueueBench {
                                         options.number("messages", 10_000_000),
                                         options.number("queues", 1));
                 case "straggler" -> new Straggler(bed).run(options.number("gigabytes", 2));
-                default -> throw new IllegalArgumentException("no part " + options.text("part"));
+                default ->
+                        throw new IllegalArgumentException("unknown part " + options.text("part"));
             }
         }
     }

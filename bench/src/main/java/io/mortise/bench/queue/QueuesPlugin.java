@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 public final class QueuesPlugin implements ProtocolProvider {
     private static volatile @Nullable ProtocolContext given;
 
-    /** Of the broker that was started last. */
+    /** Returns the context of the most recently started broker. */
     static ProtocolContext context() {
         ProtocolContext context = given;
         if (context == null) {
-            throw new IllegalStateException("no broker runs with this plugin");
+            throw new IllegalStateException("no broker is running with this plugin");
         }
         return context;
     }

@@ -20,7 +20,7 @@ final class Straggler {
     private static final int PER_GIGABYTE = (1 << 30) / BYTES;
     private static final int PER_SECOND = 8_000;
 
-    /** Queues say within 10 s what they need no more. */
+    /** The time to wait for retention. Queues release settled messages within 10 s. */
     private static final int LOOKS_SECONDS = 10 + 2 * QueueBed.RETENTION_CHECK_SECONDS;
 
     private static final Map<String, String> SHORT =

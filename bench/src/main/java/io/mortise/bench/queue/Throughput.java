@@ -14,7 +14,7 @@ final class Throughput {
         this.bed = bed;
     }
 
-    /** 1 KB messages and 100 competing consumers. */
+    /** Measures throughput with 1 KB messages and 100 competing consumers. */
     void work(int messages) throws Exception {
         Topic topic = bed.topic("work");
         Queue queue = bed.declare("work", "work/#");
@@ -37,7 +37,7 @@ final class Throughput {
         }
     }
 
-    /** The same with very many messages waiting, and without. */
+    /** Measures throughput with and without a large backlog. */
     void backlog(int messages) throws Exception {
         Topic topic = bed.topic("backlog");
         Queue queue = bed.declare("backlog", "backlog/#");

@@ -23,7 +23,7 @@ public final class Amplification {
 
     private Amplification() {}
 
-    /** Options dir and megabytes of each case. */
+    /** Takes the options {@code dir} and {@code megabytes} (per case). */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         System.out.printf(
@@ -55,7 +55,7 @@ public final class Amplification {
             for (long i = 0; i < rounds; i++) {
                 engineLogs.round(batchesPerRound, true);
             }
-            TimeUnit.SECONDS.sleep(SETTLE_SECONDS); // what is copied aside
+            TimeUnit.SECONDS.sleep(SETTLE_SECONDS); // wait for the background copies
             engine.close();
             double appended = rounds * perRound / MIB;
             double written = bed.files.writtenBytes.sum() / MIB;

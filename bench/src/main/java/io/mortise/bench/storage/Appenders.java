@@ -40,14 +40,15 @@ abstract class Appenders {
             double forcesPerSecond) {}
 
     /**
-     * On the loop: appends for {@code appender}, of whom {@link #completed} is told when durable.
+     * Appends one record for {@code appender}, and calls {@link #completed} when the record is
+     * durable. Called on the event loop.
      */
     abstract void append(int appender);
 
-    /** Forces so far. */
+    /** Returns the number of forces so far. */
     abstract long forces();
 
-    /** One record is durable that was begun at {@code begunNanos}. On the loop. */
+    /** Called on the event loop when the append started at {@code begunNanos} is durable. */
     final void completed(int appender, long begunNanos) {
         if (recording) {
             latencies.recordValue(System.nanoTime() - begunNanos);

@@ -28,13 +28,16 @@ final class BareAppenders extends Appenders {
     private final long[] begunNanos;
     private final Thread writer = Thread.ofPlatform().name("bare-writer").unstarted(this::write);
     private ArrayDeque<Integer> waiting = new ArrayDeque<>();
-    private ArrayDeque<Integer> spare = new ArrayDeque<>(); // the writer's
+    private ArrayDeque<Integer> spare = new ArrayDeque<>(); // used only by the writer thread
     private volatile boolean asleep;
     private volatile boolean closed;
 
     /**
-     * @param next the file to write to when the last one is full: {@code fileBytes} of zeros, which
-     *     are on the disk; the same again if nothing is to be kept
+     * Creates the appenders.
+     *
+     * @param next supplies the next file when the current one is full. The file must contain {@code
+     *     fileBytes} of zeros that are already on disk. It may be the same file again if the data
+     *     need not be kept.
      */
     BareAppenders(
             EventLoop loop,

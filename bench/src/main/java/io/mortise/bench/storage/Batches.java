@@ -16,7 +16,7 @@ final class Batches {
 
     private Batches() {}
 
-    /** One batch of records with values of that size, null keys and no headers. */
+    /** Returns a batch of records with values of the given size, null keys and no headers. */
     static ByteBuf of(int records, int valueBytes) {
         byte[] value = new byte[valueBytes];
         new SplittableRandom(7).nextBytes(value);
@@ -31,7 +31,7 @@ final class Batches {
         return out;
     }
 
-    /** The same bytes for an engine, at their place in a log. */
+    /** Sets a batch's position in the log, so that it can be passed directly to an engine. */
     static void stamp(ByteBuffer batch, long baseOffset) {
         batch.putLong(BatchHeader.BASE_OFFSET, baseOffset);
         batch.putInt(BatchHeader.LEADER_EPOCH, 0);

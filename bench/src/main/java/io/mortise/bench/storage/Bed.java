@@ -30,7 +30,7 @@ import java.util.UUID;
  * the broker.
  */
 final class Bed implements AutoCloseable, LeadershipListener {
-    /** What the engine does with its files; the host's own are not counted. */
+    /** Counts the engine's file I/O. The host's own files are not counted. */
     final CountingFiles files;
 
     private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("bench");
@@ -40,7 +40,9 @@ final class Bed implements AutoCloseable, LeadershipListener {
     private final LogHost host;
 
     /**
-     * @param changes settings of the engine that are not as shipped
+     * Creates the fixture.
+     *
+     * @param changes the engine settings that differ from the defaults
      */
     Bed(Path root, StorageEngineProvider provider, Map<String, String> changes) throws IOException {
         var disk = new DiskFileLayer(root);
@@ -59,13 +61,13 @@ final class Bed implements AutoCloseable, LeadershipListener {
                         this);
     }
 
-    /** Has the host open the engine. */
+    /** Opens the engine through the host. */
     Bed withHost() throws IOException {
         var _ = host.register(provider, context);
         return this;
     }
 
-    /** The engine alone, to be driven by the caller. */
+    /** Returns the engine without a host, for the caller to drive directly. */
     StorageEngine engine() throws IOException {
         return provider.open(context);
     }
@@ -74,7 +76,7 @@ final class Bed implements AutoCloseable, LeadershipListener {
         return new LogId(TenantId.DEFAULT, new TopicId(new UUID(7, topic)), 0, 0);
     }
 
-    /** The only partition of a topic, open. */
+    /** Opens and returns the only partition of a topic. */
     Partition partition(int topic, Durability durability) {
         LogId id = id(topic);
         var of = new BenchTopic(id.topicId(), provider.name(), durability);
@@ -92,7 +94,7 @@ final class Bed implements AutoCloseable, LeadershipListener {
 
     @Override
     public void won(Partition partition) {
-        // Opened by this bench itself.
+        // The benchmark opens its partitions itself.
     }
 
     @Override

@@ -57,7 +57,7 @@ record BenchContext(
                 metrics);
     }
 
-    /** The defaults of the plugin's descriptor. */
+    /** Returns the default settings from the plugin's descriptor. */
     private static Map<String, String> shipped(String id) throws IOException {
         ClassLoader loader = BenchContext.class.getClassLoader();
         for (URL url : Collections.list(loader.getResources(PluginDescriptor.PATH))) {

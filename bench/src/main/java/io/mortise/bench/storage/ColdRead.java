@@ -64,7 +64,10 @@ public final class ColdRead {
     /** The result of one run. */
     private record Outcome(double mebibytes, double mibPerSecond, double cpuMillisPerMib) {}
 
-    /** Options dir, consumers, megabytes of all logs, runs. */
+    /**
+     * Takes the options {@code dir}, {@code consumers}, {@code megabytes} (the total over all logs)
+     * and {@code runs}.
+     */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         var bench = new ColdRead(options);
@@ -171,14 +174,14 @@ public final class ColdRead {
             @Nullable FileChannel file, long from, long length, WritableByteChannel socket)
             throws IOException {
         if (file == null) {
-            throw new IOException("no channel to send from");
+            throw new IOException("there is no file channel to transfer from");
         }
         for (long at = from, end = from + length; at < end; ) {
             at += file.transferTo(at, end - at, socket);
         }
     }
 
-    /** Every large file of the engine, divided among the consumers in order of name. */
+    /** Sends the engine's large files directly, divided among the consumers in name order. */
     private Outcome plain() throws Exception {
         List<Path> files;
         try (Stream<Path> all = Files.walk(root)) {
@@ -211,7 +214,7 @@ public final class ColdRead {
         return sent;
     }
 
-    /** A consumer that follows 64 appenders: all of it comes from memory. */
+    /** Measures a consumer that keeps up with 64 appenders and reads only from memory. */
     private void tail() throws Exception {
         Usage.delete(root);
         var loops = new MultiThreadIoEventLoopGroup(2, EpollIoHandler.newFactory());

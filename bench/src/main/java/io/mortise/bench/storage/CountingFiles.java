@@ -19,31 +19,31 @@ import java.util.concurrent.atomic.LongAdder;
 final class CountingFiles implements FileLayer {
     final LongAdder forces = new LongAdder();
 
-    /** Those of the virtual threads that the scheduler runs tasks on. */
+    /** The number of forces made by the scheduler's tasks, which run on virtual threads. */
     final LongAdder backgroundForces = new LongAdder();
 
     final LongAdder writes = new LongAdder();
     final LongAdder writtenBytes = new LongAdder();
 
-    /** Written by {@link StorageFile#allocate}. */
+    /** The number of bytes written by {@link StorageFile#allocate}. */
     final LongAdder zeroedBytes = new LongAdder();
 
     final LongAdder readBytes = new LongAdder();
     private final FileLayer below;
 
-    /** Forces of the writer wait while somebody holds it. */
+    /** Blocks the writer's forces between {@link #hold} and {@link #resume}. */
     private final Semaphore forcing = new Semaphore(1);
 
     CountingFiles(FileLayer below) {
         this.below = below;
     }
 
-    /** Forces of the engine's writer so far. */
+    /** Returns the number of forces made by the engine's writer. */
     long writerForces() {
         return forces.sum() - backgroundForces.sum();
     }
 
-    /** From now on the writer waits at its next force, until {@link #resume}. */
+    /** Blocks the writer at its next force until {@link #resume} is called. */
     void hold() {
         forcing.acquireUninterruptibly();
     }

@@ -36,7 +36,7 @@ final class EngineLogs {
         return logs[index];
     }
 
-    /** So many batches to each log, then one flush, and one force if asked. */
+    /** Appends {@code batches} batches to each log, flushes once, and forces if requested. */
     void round(int batches, boolean force) throws IOException {
         for (LogStorage log : logs) {
             for (int i = 0; i < batches; i++) {

@@ -50,7 +50,10 @@ public final class GroupCommit {
         seconds = options.number("seconds", 3);
     }
 
-    /** Options dir, runs, warmup and seconds of each measurement; {@code only=CASE} runs one. */
+    /**
+     * Takes the options {@code dir}, {@code runs}, {@code warmup} and {@code seconds} (per
+     * measurement). {@code only=CASE} runs a single case.
+     */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         var bench = new GroupCommit(options);
@@ -151,7 +154,8 @@ public final class GroupCommit {
     }
 
     /**
-     * As {@link #bare(int)}, but that it is a log: what was written stays, and room is made aside.
+     * Like {@link #bare(int)}, but keeps the written data as a log does, and preallocates new files
+     * in the background.
      */
     private Outcome keeping(int appenders) throws Exception {
         var files = files();
@@ -200,7 +204,7 @@ public final class GroupCommit {
         }
     }
 
-    /** The device itself: one thread writes a record and forces it. */
+    /** Measures the raw device: one thread writes a record and forces it. */
     private Outcome device() throws IOException {
         ByteBuffer record = batch.nioBuffer();
         var latencies = new Histogram(3);

@@ -44,7 +44,7 @@ public final class ManyLogs {
         rounds = options.number("rounds", 20);
     }
 
-    /** Options dir, logs, rounds, sweeps, and idle-logs. */
+    /** Takes the options dir, logs, rounds, sweeps and idle-logs. */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         var bench = new ManyLogs(options);
@@ -64,7 +64,7 @@ public final class ManyLogs {
         System.exit(0);
     }
 
-    /** Rounds as the engine's writer makes them when all logs have something to write. */
+    /** Measures rounds in which every log has data to write, using the engine directly. */
     private void engine() throws Exception {
         Usage.delete(root);
         try (var bed = new Bed(root, new SegmentStorageProvider(), Map.of())) {
@@ -91,9 +91,10 @@ public final class ManyLogs {
     }
 
     /**
-     * The same through partitions. A round of the writer is what was sequenced while it forced the
-     * one before: so a sweep is sequenced while a force is held back, and those after it count.
-     * Then sweeps beside a writer that nobody holds, which takes each round what there is.
+     * Measures the same load through partitions. A write round contains the batches that were
+     * sequenced during the previous force. The first measurement therefore blocks one force while
+     * it sequences a sweep, and counts only the later forces. The second runs sweeps concurrently
+     * with an unblocked writer, which writes all pending batches in each round.
      */
     private void partitions(int sweeps) throws Exception {
         Usage.delete(root);
@@ -144,7 +145,7 @@ public final class ManyLogs {
         }
         bed.files.resume();
         finish(waits);
-        sweep.heldForces = 1; // was not this sweep's
+        sweep.heldForces = 1; // the blocked force does not belong to this sweep
         return finish(sweep);
     }
 
@@ -203,7 +204,7 @@ public final class ManyLogs {
                 Usage.line("status", "VmRSS") / 1024.0);
     }
 
-    /** One record of 100 bytes in each, then nothing: what lies on the disk. */
+    /** Writes one 100-byte record to each log, and measures the disk usage of the idle logs. */
     private void idle(int logs) throws Exception {
         Usage.delete(root);
         ByteBuf small = Batches.of(1, 100);

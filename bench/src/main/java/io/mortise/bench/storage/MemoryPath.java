@@ -51,7 +51,7 @@ public final class MemoryPath {
     private static final int SITES = 5;
 
     private final AtomicLongArray stamps = new AtomicLongArray(STAMPS);
-    private final Histogram latencies = new Histogram(60_000_000_000L, 3); // of the consumer's loop
+    private final Histogram latencies = new Histogram(60_000_000_000L, 3); // consumer loop only
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private final EventLoop loop =
             new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory()).next();
@@ -59,7 +59,7 @@ public final class MemoryPath {
 
     private MemoryPath() {}
 
-    /** Options dir, rate, records of each measurement, runs. */
+    /** Takes the options dir, rate, records (per measurement) and runs. */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         int records = options.number("records", 500_000);
@@ -111,7 +111,7 @@ public final class MemoryPath {
         }
     }
 
-    /** Bytes that the calling thread allocated while it appended. */
+    /** Appends the records and returns the number of bytes that the calling thread allocated. */
     private long produce(Partition partition, int perBatch, int appends, int rate) {
         ByteBuf batch = Batches.of(perBatch, 100);
         var placement = new Placement();
@@ -168,7 +168,10 @@ public final class MemoryPath {
         return Usage.median(outcomes.stream().map(value::applyAsDouble).toList());
     }
 
-    /** What the producer's thread allocates, by class and line, in a run that does not count. */
+    /**
+     * Profiles the allocations of the producer's thread by class and line, in a separate run that
+     * is not part of the results.
+     */
     private void profile(Options options, int records, int rate) throws Exception {
         Path file = Files.createTempFile("bench", ".jfr");
         Map<String, Long> bytes = new HashMap<>();

@@ -38,7 +38,10 @@ public final class Reopen {
 
     private Reopen() {}
 
-    /** Options step, dir; fill: megabytes; open: acknowledged, the records that must be there. */
+    /**
+     * Takes the options {@code step} and {@code dir}. The fill step also takes {@code megabytes},
+     * and the open step takes {@code acknowledged}, the number of records that must be recovered.
+     */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
         Path root = Path.of(options.text("dir"));
@@ -127,7 +130,7 @@ public final class Reopen {
                 loop,
                 (found, failed) -> tell(read, found, failed));
         if (read.join() <= offset) {
-            throw new IllegalStateException("nothing at offset " + offset);
+            throw new IllegalStateException("no batch at offset " + offset);
         }
         var durable = new CompletableFuture<Boolean>();
         var _ =

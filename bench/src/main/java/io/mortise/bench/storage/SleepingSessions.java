@@ -45,7 +45,7 @@ public final class SleepingSessions {
         topics = options.number("topics", 1);
     }
 
-    /** Options dir, sessions, topics. */
+    /** Takes the options dir, sessions and topics. */
     public static void main(String[] arguments) throws Exception {
         var bench = new SleepingSessions(new Options(arguments));
         System.out.printf(
@@ -94,7 +94,7 @@ public final class SleepingSessions {
         }
     }
 
-    /** Each connects, subscribes and goes. */
+    /** Connects, subscribes and disconnects each client in the range. */
     private void cycle(EmbeddedBroker broker, int from, int to) throws Exception {
         var permits = new Semaphore(AT_ONCE);
         try (var loop = Executors.newSingleThreadExecutor()) {
@@ -112,7 +112,7 @@ public final class SleepingSessions {
     }
 
     private static void awaitAsleep(EmbeddedBroker broker, String index) throws Exception {
-        TimeUnit.SECONDS.sleep(15); // so that what is due was written whole
+        TimeUnit.SECONDS.sleep(15); // wait until pending snapshots are written
         while (index.equals("rocksdb") && metric(broker, "mortise_session_states_in_memory") > 0) {
             TimeUnit.MILLISECONDS.sleep(100);
         }
@@ -184,12 +184,12 @@ public final class SleepingSessions {
 
         @Override
         public void flush() {
-            // nothing comes
+            // no messages are delivered
         }
 
         @Override
         public void release(int deliveryId) {
-            // nothing came
+            // no messages were delivered
         }
 
         @Override

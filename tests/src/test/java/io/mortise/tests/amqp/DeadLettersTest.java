@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Where messages go that nobody acknowledged, and what they tell of it. */
-class DeadLetterWriterTest {
+class DeadLettersTest {
     private static AmqpBroker broker;
 
     private Connection connection;

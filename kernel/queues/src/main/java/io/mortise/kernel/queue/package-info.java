@@ -12,7 +12,7 @@
  *       others are ({@code QueueModelTest}, {@code QueueTest}).
  *   <li>No two consumers have messages of one key in a queue that is ordered by key ({@code
  *       KeyOrderTest}, {@code QueueModelTest}).
- *   <li>A kept dead letter stays until a consumer settles it ({@code DeadLetterWriterTest}).
+ *   <li>A kept dead letter stays until a consumer settles it ({@code DeadLettersTest}).
  *   <li>One unacknowledged message does not retain a whole log ({@code StragglersTest}).
  *   <li>A queue over a topic has exactly that topic's messages from the start offsets on ({@code
  *       TopicQueueTest}).

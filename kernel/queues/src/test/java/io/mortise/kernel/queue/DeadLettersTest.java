@@ -13,7 +13,7 @@ import io.mortise.spi.queue.QueueOptions.Overflow;
 
 import org.junit.jupiter.api.Test;
 
-class DeadLetterWriterTest {
+class DeadLettersTest {
     private static final QueueOptions KEEPS = QueueOptions.DEFAULT.withKeepsDead(true);
 
     private final QueueWorld world = new QueueWorld();

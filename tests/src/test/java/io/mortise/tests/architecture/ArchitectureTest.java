@@ -88,12 +88,7 @@ final class ArchitectureTest {
     private static final int MAX_CLASS_CYCLE = 10;
 
     /** Packages with larger class cycles. Remove a package when it passes; never add one. */
-    private static final Set<String> LARGE_CLASS_CYCLES =
-            Set.of(
-                    "io.mortise.kernel.delivery",
-                    "io.mortise.kernel.queue",
-                    "io.mortise.kernel.session",
-                    "io.mortise.kernel.state");
+    private static final Set<String> LARGE_CLASS_CYCLES = Set.of("io.mortise.kernel.queue");
 
     private static final Predicate<String> MAKES_EVENT_LOOPS = in("io.mortise.kernel.listener");
 

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.Listeners;
@@ -213,7 +214,7 @@ public final class TopicConsumerRoutes {
 
     /** The catch-all topic holds only the addresses whose first level is not a topic. */
     private boolean matches(AddressFilter filter, Topic topic) {
-        if (!Feeds.mayHold(topic, filter)) {
+        if (!TopicSelection.mayHold(topic, filter)) {
             return false;
         }
         Topic named = topics.find(topic.tenant(), filter.segments().getFirst());

@@ -21,11 +21,17 @@ import java.util.WeakHashMap;
  * a reader that has seen a stamp can find all earlier batches. Thread-safe.
  */
 public final class AppendOrder {
+    /** Learns of a partition before its first batch is stamped, so that it can open a reader. */
+    interface NewPartitionListener {
+        /** Called on the writer's thread while the clock is locked. Must not block. */
+        void announce(PartitionOrder partition);
+    }
+
     private final Clock clock;
 
     // Guarded by this. Writers and feeds hold the strong references to their partition's entry.
     private final Map<PartitionKey, WeakReference<PartitionOrder>> partitions = new WeakHashMap<>();
-    private final Map<TenantId, Set<FeedRunner>> runners = new HashMap<>();
+    private final Map<TenantId, Set<NewPartitionListener>> listeners = new HashMap<>();
 
     private volatile long issued;
 
@@ -68,8 +74,8 @@ public final class AppendOrder {
             PartitionOrder.Ticket ticket = tickets.get(i);
             PartitionOrder partition = ticket.partition();
             if (partition.isUnused()) {
-                runners.getOrDefault(partition.topic().tenant(), Set.of())
-                        .forEach(runner -> runner.announce(partition));
+                listeners.getOrDefault(partition.topic().tenant(), Set.of())
+                        .forEach(listener -> listener.announce(partition));
             }
             ticket.enqueue(stamp);
         }
@@ -78,15 +84,14 @@ public final class AppendOrder {
     }
 
     /**
-     * Registers a runner to be notified of the first batch of each new partition, for which it may
-     * not have a feed yet.
+     * Registers a listener for the first batch of each of the tenant's new partitions.
      */
-    synchronized void register(TenantId tenant, FeedRunner runner) {
-        runners.computeIfAbsent(tenant, _ -> new LinkedHashSet<>()).add(runner);
+    synchronized void register(TenantId tenant, NewPartitionListener listener) {
+        listeners.computeIfAbsent(tenant, _ -> new LinkedHashSet<>()).add(listener);
     }
 
-    synchronized void unregister(TenantId tenant, FeedRunner runner) {
-        runners.computeIfPresent(
-                tenant, (_, all) -> all.remove(runner) && all.isEmpty() ? null : all);
+    synchronized void unregister(TenantId tenant, NewPartitionListener listener) {
+        listeners.computeIfPresent(
+                tenant, (_, all) -> all.remove(listener) && all.isEmpty() ? null : all);
     }
 }

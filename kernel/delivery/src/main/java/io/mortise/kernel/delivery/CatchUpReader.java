@@ -85,7 +85,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     private CatchUpReader(Receiver taker, Feed feed, CommitOrder order, long qos0Next) {
         this.taker = taker;
         this.feed = feed;
-        this.cursor = new LogCursor(feed.owner(), feed.partition(), Visibility.COMMITTED, this);
+        this.cursor = feed.owner().cursor(feed.partition(), Visibility.COMMITTED, this);
         this.cuts = new TruncationDetector(feed.partition());
         this.order = order;
         this.qos0Next = qos0Next;
@@ -275,7 +275,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
                 order.forgetPassed();
             }
             selectedAt = interest.version();
-            selection = interest.in(feed, postings());
+            selection = interest.in(feed.topic(), feed.partition(), postings());
         } else if (selection != null) {
             selection.renew();
         }

@@ -5,6 +5,7 @@ package io.mortise.kernel.delivery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.broker.Partition;
 import io.mortise.kernel.routing.AddressBuffer;
 import io.mortise.kernel.routing.SubscriptionIndex;
 import io.mortise.spi.TenantId;
@@ -92,6 +93,12 @@ public final class DeliveryLoop {
 
     LogReader reader() {
         return reader;
+    }
+
+    /** Creates a cursor that uses the read-ahead cache if it reads committed records. */
+    LogCursor cursor(Partition partition, Visibility visibility, LogCursor.Reader owner) {
+        ReadAheadCache cache = visibility == Visibility.COMMITTED ? services.readAhead() : null;
+        return new LogCursor(reader, cache, partition, visibility, owner);
     }
 
     BatchWalk walk() {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * position before they are durable. Each record is decoded once for all subscribers, and the {@link
  * FeedRunner} schedules the feeds. Confined to that event loop.
  */
-public final class Feed implements LogCursor.Reader {
+public final class Feed implements LogCursor.Reader, PartitionOrder.Reader {
 
     private final DeliveryLoop owner;
     private final Topic topic;
@@ -48,7 +48,7 @@ public final class Feed implements LogCursor.Reader {
     private long doneTo;
 
     /** The readers that wait for the feed to advance or for more records to become visible. */
-    private Set<CatchUpReader> waiting = Set.of();
+    private Set<LogCursor.Reader> waiting = Set.of();
 
     // The feed's offset and the visible end offset at the time when the readers began to wait.
     private long waitingAt;
@@ -75,7 +75,7 @@ public final class Feed implements LogCursor.Reader {
         this.partition = partition;
         this.key = PartitionKey.of(partition);
         this.source = new BatchWalk.Source(partition);
-        this.cursor = new LogCursor(owner, partition, Visibility.COMMITTED, this);
+        this.cursor = owner.cursor(partition, Visibility.COMMITTED, this);
         this.cuts = new TruncationDetector(partition);
         this.order = new CommitOrder(LogPosition.at(from));
         this.sequenced = from;
@@ -84,7 +84,7 @@ public final class Feed implements LogCursor.Reader {
         this.ahead = new Ahead();
         this.entry = owner.runner().new Entry(this);
         this.advances = partition.onAdvance(owner.sees(), Runnable::run, _ -> advanced());
-        stamps.addFeed(this);
+        stamps.addReader(this);
         requestRun();
     }
 
@@ -173,7 +173,7 @@ public final class Feed implements LogCursor.Reader {
         closed = true;
         cursor.close();
         advances.close();
-        stamps.removeFeed(this);
+        stamps.removeReader(this);
         closeLoaded();
         requestRun(); // Other feeds and readers may be waiting for this one.
     }
@@ -206,7 +206,8 @@ public final class Feed implements LogCursor.Reader {
     }
 
     /** Includes the feed in the event loop's next run. Thread-safe. */
-    void activate() {
+    @Override
+    public void activate() {
         entry.activate();
     }
 
@@ -216,6 +217,7 @@ public final class Feed implements LogCursor.Reader {
     }
 
     /** Requests a run of this feed. Thread-safe. */
+    @Override
     public void requestRun() {
         activate();
         owner.runner().schedule();
@@ -250,7 +252,7 @@ public final class Feed implements LogCursor.Reader {
     }
 
     /** Resumes {@code reader} when the feed advances or the visible end offset changes. */
-    void awaitChange(CatchUpReader reader, long visibleEnd) {
+    void awaitChange(LogCursor.Reader reader, long visibleEnd) {
         if (waiting.isEmpty()) {
             waiting = new LinkedHashSet<>();
             waitingAt = committed();
@@ -262,9 +264,9 @@ public final class Feed implements LogCursor.Reader {
     private void wakeReaders() {
         if (!waiting.isEmpty()
                 && (closed || committed() != waitingAt || cursor.end() != waitingEnd)) {
-            Set<CatchUpReader> woken = waiting;
+            Set<LogCursor.Reader> woken = waiting;
             waiting = Set.of();
-            woken.forEach(CatchUpReader::resume);
+            woken.forEach(LogCursor.Reader::resume);
         }
     }
 

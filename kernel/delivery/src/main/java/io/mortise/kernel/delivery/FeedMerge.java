@@ -16,8 +16,10 @@ import java.util.PriorityQueue;
  * Offers the new records of one event loop's feeds in the order of their stamps. A record waits
  * only if one of its subscribers also reads a partition that is blocked at an earlier stamp; it
  * then blocks its own feed. Records without a stamp never wait. Confined to that event loop.
+ *
+ * @param <S> the type of the subscribers
  */
-final class FeedMerge {
+final class FeedMerge<S> {
     private static final Logger LOG = LoggerFactory.getLogger(FeedMerge.class);
     private static final long NOT_BLOCKED = PartitionOrder.NOTHING_PENDING;
 
@@ -28,13 +30,13 @@ final class FeedMerge {
     private static final int PAUSES_UNTIL_ABANDONED = 300;
 
     /** The progress of the search through the blocked inputs for one subscriber. */
-    private static final class Search {
+    private static final class Search<S> {
         int searched;
-        @Nullable Input earliest;
+        @Nullable Input<S> earliest;
     }
 
-    /** The merge state of one feed. */
-    abstract static class Input {
+    /** The merge state of one feed. Its {@code toString} names the partition. */
+    abstract static class Input<S> {
         /** A lower bound for the stamps of the records that have yet to be offered. */
         private long bound;
 
@@ -43,9 +45,13 @@ final class FeedMerge {
         private long blockedAt = NOT_BLOCKED;
 
         /** The input for which the next record had to wait. */
-        private @Nullable Input awaited;
+        private @Nullable Input<S> awaited;
 
-        abstract Feed feed();
+        /** Returns true if the subscriber must get this input's records in append order. */
+        abstract boolean isReadInOrderBy(S subscriber);
+
+        /** Requests another run that includes this input. */
+        abstract void requestRun();
 
         /**
          * Determines the records of this run, and returns the lowest stamp that may follow them.
@@ -66,20 +72,20 @@ final class FeedMerge {
         }
     }
 
-    private final DeliveryLoop loop;
+    private final LogReader reader;
     private final AppendOrder order;
-    private final PriorityQueue<Input> ready =
+    private final PriorityQueue<Input<S>> ready =
             new PriorityQueue<>((a, b) -> Long.compare(a.bound, b.bound));
-    private final List<Input> blocked = new ArrayList<>();
+    private final List<Input<S>> blocked = new ArrayList<>();
     private long earliestBlocked = NOT_BLOCKED;
     private long issued;
     private long limit;
     private boolean yielded;
     private boolean watching;
-    private Map<Subscriber, Search> searches = new HashMap<>();
+    private Map<S, Search<S>> searches = new HashMap<>();
 
-    FeedMerge(DeliveryLoop loop, AppendOrder order) {
-        this.loop = loop;
+    FeedMerge(LogReader reader, AppendOrder order) {
+        this.reader = reader;
         this.order = order;
     }
 
@@ -97,7 +103,7 @@ final class FeedMerge {
         earliestBlocked = NOT_BLOCKED;
     }
 
-    void add(Input input) {
+    void add(Input<S> input) {
         long firstPending = input.begin();
         input.firstPending = firstPending == input.abandonedPending ? NOT_BLOCKED : firstPending;
         if (input.hasRecords()) {
@@ -108,7 +114,7 @@ final class FeedMerge {
     }
 
     void run() {
-        for (Input input = ready.poll(); input != null; input = ready.poll()) {
+        for (Input<S> input = ready.poll(); input != null; input = ready.poll()) {
             yielded = false;
             if (input.awaited == null || input.awaited.blockedAt >= input.bound) {
                 input.awaited = null;
@@ -123,7 +129,7 @@ final class FeedMerge {
         }
     }
 
-    private void block(Input input) {
+    private void block(Input<S> input) {
         input.blockedAt =
                 input.hasRecords() && input.mayHaveStamps()
                         ? input.bound
@@ -135,50 +141,48 @@ final class FeedMerge {
     }
 
     /** Returns false if the input must stop before a record because another input comes first. */
-    boolean isNext(Input input, long stamp) {
+    boolean isNext(Input<S> input, long stamp) {
         if (isForeign(stamp)) {
             return true;
         }
         input.bound = stamp;
         if (stamp > issued) {
-            input.feed().requestRun(); // The feeds of earlier records may be missing from this run.
+            input.requestRun(); // The feeds of earlier records may be missing from this run.
             return false;
         }
         yielded = stamp > limit;
         return !yielded;
     }
 
-    /**
-     * Returns true if the input must stop before a record because a target awaits an earlier one.
-     */
-    boolean mustWait(Input input, long stamp, Target[] targets) {
-        for (int i = 0; stamp > earliestBlocked && i < targets.length; i++) {
-            input.awaited = blocker(targets[i].subscriber(), stamp);
-            if (input.awaited != null) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns true if any input is blocked before {@code stamp}. */
+    boolean isBlockedBefore(long stamp) {
+        return stamp > earliestBlocked;
+    }
+
+    /** Returns true if the input must stop because the subscriber awaits an earlier record. */
+    boolean mustWait(Input<S> input, long stamp, S subscriber) {
+        input.awaited = blocker(subscriber, stamp);
+        return input.awaited != null;
     }
 
     /**
      * Returns an input that may still offer the subscriber a record before {@code stamp}, or null.
      */
-    @Nullable Input blocker(Subscriber subscriber, long stamp) {
+    @Nullable Input<S> blocker(S subscriber, long stamp) {
         if (stamp <= earliestBlocked || isForeign(stamp)) {
             return null;
         }
-        Search search =
+        Search<S> search =
                 blocked.size() > FEW_BLOCKED
-                        ? searches.computeIfAbsent(subscriber, _ -> new Search())
-                        : new Search();
+                        ? searches.computeIfAbsent(subscriber, _ -> new Search<>())
+                        : new Search<>();
         while (search.earliest == null || search.earliest.blockedAt >= stamp) {
             if (search.searched == blocked.size()) {
                 return null;
             }
-            Input other = blocked.get(search.searched++);
+            Input<S> other = blocked.get(search.searched++);
             if ((search.earliest == null || other.blockedAt < search.earliest.blockedAt)
-                    && subscriber.readsInOrder(other.feed())) {
+                    && other.isReadInOrderBy(subscriber)) {
                 search.earliest = other;
             }
         }
@@ -194,7 +198,7 @@ final class FeedMerge {
      */
     private void watch(long stamp, int pauses) {
         watching = true;
-        loop.later(
+        reader.later(
                 () -> {
                     watching = false;
                     if (earliestBlocked < stamp && pauses > 1) {
@@ -208,16 +212,14 @@ final class FeedMerge {
                 });
     }
 
-    private static void abandon(Input input) {
-        Feed feed = input.feed();
+    private static void abandon(Input<?> input) {
         LOG.warn(
-                "A write to topic '{}' partition {} has not completed for 30 s. Delivery continues"
+                "A write to {} has not completed for 30 s. Delivery continues"
                     + " from other partitions, so its messages may arrive out of order. Check the"
                     + " disk",
-                feed.topic().name(),
-                feed.key().index());
+                input);
         input.abandonedPending = input.firstPending;
-        feed.requestRun();
+        input.requestRun();
     }
 
     /**

@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  * stamped record. Batches are retained only until the end of the run. Confined to the feed's event
  * loop.
  */
-abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
+abstract class FeedPass extends FeedMerge.Input<Subscriber> implements BatchWalk.Visitor {
     /** The bytes charged to a run's budget for each record, in addition to its payload. */
     private static final int RECORD_OVERHEAD_BYTES = 32;
 
     private final Feed feed;
-    private final FeedMerge merge;
+    private final FeedMerge<Subscriber> merge;
     private @Nullable Suspension suspension;
     private @Nullable FetchedBatches held;
     private int budgetBytes;
     private boolean stopped;
 
-    FeedPass(Feed feed, FeedMerge merge) {
+    FeedPass(Feed feed, FeedMerge<Subscriber> merge) {
         this.feed = feed;
         this.merge = merge;
     }
@@ -38,8 +38,18 @@ abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
     abstract void moveTo(long offset);
 
     @Override
-    final Feed feed() {
-        return feed;
+    final boolean isReadInOrderBy(Subscriber subscriber) {
+        return subscriber.readsInOrder(feed);
+    }
+
+    @Override
+    final void requestRun() {
+        feed.requestRun();
+    }
+
+    @Override
+    public final String toString() {
+        return "topic '" + feed.topic().name() + "' partition " + feed.key().index();
     }
 
     final void beginRun(int budget) {
@@ -119,8 +129,17 @@ abstract class FeedPass extends FeedMerge.Input implements BatchWalk.Visitor {
     /** Returns a record's targets, or null if one of them must first get an earlier record. */
     final Target @Nullable [] targets(RecordView record) {
         Target[] targets = feed.owner().match(record).targets();
-        stopped = merge.mustWait(this, record.orderStamp(), targets);
+        stopped = mustWait(record.orderStamp(), targets);
         budgetBytes -= stopped ? 0 : record.payloadBytes() + RECORD_OVERHEAD_BYTES;
         return stopped ? null : targets;
+    }
+
+    private boolean mustWait(long stamp, Target[] targets) {
+        for (int i = 0; merge.isBlockedBefore(stamp) && i < targets.length; i++) {
+            if (merge.mustWait(this, stamp, targets[i].subscriber())) {
+                return true;
+            }
+        }
+        return false;
     }
 }

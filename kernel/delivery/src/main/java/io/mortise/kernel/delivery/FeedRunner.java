@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * that they can be merged: first the visible records, then the QoS 0 messages that are not durable
  * yet. Confined to that event loop unless a method states otherwise.
  */
-final class FeedRunner {
+final class FeedRunner implements AppendOrder.NewPartitionListener {
     private static final int RUN_BYTES = 512 * 1024;
 
     private final DeliveryLoop owner;
     private final AppendOrder order;
-    private final FeedMerge visible;
-    private final FeedMerge ahead;
+    private final FeedMerge<Subscriber> visible;
+    private final FeedMerge<Subscriber> ahead;
     private final List<Entry> active = new ArrayList<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Runnable task = this::runScheduled;
@@ -34,8 +34,8 @@ final class FeedRunner {
     FeedRunner(DeliveryLoop owner, AppendOrder order) {
         this.owner = owner;
         this.order = order;
-        this.visible = new FeedMerge(owner, order);
-        this.ahead = new FeedMerge(owner, order);
+        this.visible = new FeedMerge<>(owner.reader(), order);
+        this.ahead = new FeedMerge<>(owner.reader(), order);
     }
 
     /** The scheduling state of one feed. */
@@ -63,11 +63,11 @@ final class FeedRunner {
         }
     }
 
-    FeedMerge visible() {
+    FeedMerge<Subscriber> visible() {
         return visible;
     }
 
-    FeedMerge ahead() {
+    FeedMerge<Subscriber> ahead() {
         return ahead;
     }
 
@@ -75,7 +75,8 @@ final class FeedRunner {
      * Ensures that a new partition's feed is opened before any later record is offered.
      * Thread-safe.
      */
-    void announce(PartitionOrder partition) {
+    @Override
+    public void announce(PartitionOrder partition) {
         synchronized (this) {
             announced.add(partition);
         }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
@@ -59,42 +60,19 @@ public final class Feeds implements Topics.TopicListener {
         this.topics = topics;
     }
 
-    /** Returns the first level of a filter, which determines the topics that it can match. */
-    public static String firstLevel(AddressFilter filter) {
-        String text = filter.text();
-        int slash = text.indexOf('/');
-        return slash < 0 ? text : text.substring(0, slash);
-    }
-
-    /** Returns true if a level of a filter is a wildcard. */
-    public static boolean wildcard(String level) {
-        return level.equals("+") || level.equals("#");
-    }
-
-    /** Returns true if records of {@code topic} may match {@code filter}. */
-    public static boolean mayHold(Topic topic, AddressFilter filter) {
-        String first = firstLevel(filter);
-        if (topic.internal() || first.startsWith("$")) {
-            return false;
-        }
-        return wildcard(first)
-                || first.equals(topic.name())
-                || topic.name().equals(TopicNames.CATCH_ALL);
-    }
-
     void add(AddressFilter filter) {
-        String first = firstLevel(filter);
+        String first = TopicSelection.firstLevel(filter);
         if (first.startsWith("$")) {
             return;
         }
         filters++;
-        if (wildcard(first)) {
+        if (TopicSelection.isWildcard(first)) {
             wildcards++;
         } else {
             literal.merge(first, 1, Integer::sum);
         }
         // after the first wildcard filter, all topics are already open
-        if (!wildcard(first) || wildcards == 1) {
+        if (!TopicSelection.isWildcard(first) || wildcards == 1) {
             open(first);
         }
         if (changes == null) {
@@ -104,7 +82,7 @@ public final class Feeds implements Topics.TopicListener {
     }
 
     private void open(String first) {
-        if (wildcard(first)) {
+        if (TopicSelection.isWildcard(first)) {
             for (Topic topic : topics.all(owner.tenant())) {
                 ensure(topic, false);
             }
@@ -122,12 +100,12 @@ public final class Feeds implements Topics.TopicListener {
     }
 
     void remove(AddressFilter filter) {
-        String first = firstLevel(filter);
+        String first = TopicSelection.firstLevel(filter);
         if (first.startsWith("$")) {
             return;
         }
         filters--;
-        if (wildcard(first)) {
+        if (TopicSelection.isWildcard(first)) {
             wildcards--;
             if (wildcards == 0) {
                 closeUnwanted();
@@ -303,7 +281,7 @@ public final class Feeds implements Topics.TopicListener {
     /** Visits the leaderless partitions of the topics that {@code filter} may match. */
     public void absent(AddressFilter filter, Absent visitor) {
         for (TopicFeeds of : byTopic.values()) {
-            if (mayHold(of.topic, filter)) {
+            if (TopicSelection.mayHold(of.topic, filter)) {
                 for (int i = 0; i < of.feeds.length; i++) {
                     if (of.feeds[i] == null) {
                         visitor.partition(of.topic, new PartitionKey(of.topic.id(), i));
@@ -346,8 +324,8 @@ public final class Feeds implements Topics.TopicListener {
 
     /** Adds the open feeds of the topics that {@code filter} may match to {@code found}. */
     public void addMatching(AddressFilter filter, Collection<Feed> found) {
-        String first = firstLevel(filter);
-        if (wildcard(first)) {
+        String first = TopicSelection.firstLevel(filter);
+        if (TopicSelection.isWildcard(first)) {
             byTopic.values().forEach(of -> addAll(of, found));
         } else if (!first.startsWith("$")) {
             addNamed(first, found);

@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.routing.TopicSelection;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Partition;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.postings.Selection;
 import io.mortise.spi.broker.AddressFilter;
@@ -48,16 +51,16 @@ final class Interest {
     }
 
     /**
-     * Returns the postings selection of the filters for a feed's partition, or null if all records
+     * Returns the postings selection of the filters for a partition, or null if all records
      * must be read.
      */
-    @Nullable Selection in(Feed feed, Postings postings) {
+    @Nullable Selection in(Topic topic, Partition partition, Postings postings) {
         List<AddressFilter> here = new ArrayList<>(filters.size());
         for (AddressFilter filter : filters.keySet()) {
-            if (Feeds.mayHold(feed.topic(), filter)) {
+            if (TopicSelection.mayHold(topic, filter)) {
                 here.add(filter);
             }
         }
-        return postings.select(feed.partition(), here);
+        return postings.select(partition, here);
     }
 }

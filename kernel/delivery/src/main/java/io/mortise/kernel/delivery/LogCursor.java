@@ -71,7 +71,7 @@ public final class LogCursor implements ReadCallback {
     /** True if the batches last passed to the reader had to be loaded from the storage engine. */
     private boolean cold;
 
-    private @Nullable ReadAheadCache cache;
+    private final @Nullable ReadAheadCache cache;
     private ReadAheadCache.@Nullable Lease readAhead;
 
     /** Creates a cursor that reads on the event loop of {@code turn}. */
@@ -81,16 +81,12 @@ public final class LogCursor implements ReadCallback {
             Partition partition,
             Visibility sees,
             Reader reader) {
-        this(new LogReader(turn, scheduler, false), partition, sees, reader);
+        this(new LogReader(turn, scheduler, false), null, partition, sees, reader);
     }
 
-    /** Creates a cursor that uses the {@link ReadAheadCache} if it reads committed records. */
-    LogCursor(DeliveryLoop loop, Partition partition, Visibility sees, Reader reader) {
-        this(loop.reader(), partition, sees, reader);
-        this.cache = sees == Visibility.COMMITTED ? loop.services().readAhead() : null;
-    }
-
-    LogCursor(LogReader log, Partition partition, Visibility sees, Reader reader) {
+    /** Creates a cursor that shares the batches that it loads through {@code cache}, if any. */
+    LogCursor(LogReader log, @Nullable ReadAheadCache cache, Partition partition, Visibility sees, Reader reader) {
+        this.cache = cache;
         this.log = log;
         this.partition = partition;
         this.sees = sees;

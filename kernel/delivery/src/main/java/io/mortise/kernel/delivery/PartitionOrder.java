@@ -16,15 +16,24 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Tracks the stamped batches of one partition that are not visible yet. It makes the writers of all
- * event loops append in stamp order, and gives feeds the earliest pending stamp. Thread-safe.
+ * event loops append in stamp order, and gives readers the earliest pending stamp. Thread-safe.
  */
 final class PartitionOrder {
     /** Returned in place of a stamp if no batch is pending. */
     static final long NOTHING_PENDING = Long.MAX_VALUE;
 
+    /** A live reader of the partition. Both methods are called on the writers' threads. */
+    interface Reader {
+        /** Called when a batch is stamped. The reader must take part in its loop's next run. */
+        void activate();
+
+        /** Called when a batch that a reader waits for was appended or has failed. */
+        void requestRun();
+    }
+
     private final Topic topic;
     private final PartitionKey key;
-    private final List<Feed> feeds = new CopyOnWriteArrayList<>();
+    private final List<Reader> readers = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
@@ -32,7 +41,7 @@ final class PartitionOrder {
     private final ArrayDeque<Ticket> queued = new ArrayDeque<>(0);
     private final ArrayDeque<Ticket> appended = new ArrayDeque<>(0);
     private int parkedTickets;
-    private boolean feedsAwaitAppend;
+    private boolean readersAwaitAppend;
 
     private volatile long stampedEnd;
 
@@ -49,12 +58,12 @@ final class PartitionOrder {
         return key;
     }
 
-    void addFeed(Feed feed) {
-        feeds.add(feed);
+    void addReader(Reader reader) {
+        readers.add(reader);
     }
 
-    void removeFeed(Feed feed) {
-        feeds.remove(feed);
+    void removeReader(Reader reader) {
+        readers.remove(reader);
     }
 
     /** Returns true if the partition is open and has never had a record. */
@@ -68,14 +77,14 @@ final class PartitionOrder {
         return stampedEnd;
     }
 
-    /** Returns the lowest stamp that a reader cannot see yet. Feeds are woken when that changes. */
+    /** Returns the lowest stamp that a reader cannot see yet. Readers are woken if it changes. */
     long firstPending(Visibility visibility) {
         lock.lock();
         try {
             Ticket first = visibility == Visibility.SEQUENCED ? null : removeVisible();
             if (first == null) {
                 first = queued.peek();
-                feedsAwaitAppend |= first != null;
+                readersAwaitAppend |= first != null;
             }
             return first == null ? NOTHING_PENDING : first.stamp;
         } finally {
@@ -117,7 +126,7 @@ final class PartitionOrder {
             } finally {
                 lock.unlock();
             }
-            feeds.forEach(Feed::activate);
+            readers.forEach(Reader::activate);
         }
 
         /**
@@ -169,7 +178,7 @@ final class PartitionOrder {
         /** Leaves the queue, whether the batch was appended or not. */
         void leave() {
             Runnable next;
-            boolean wakesFeeds;
+            boolean wakesReaders;
             lock.lock();
             try {
                 queued.remove(this);
@@ -180,14 +189,14 @@ final class PartitionOrder {
                     removeVisible();
                 }
                 next = queued.isEmpty() ? null : queued.element().onTurn;
-                wakesFeeds = feedsAwaitAppend;
-                feedsAwaitAppend = false;
+                wakesReaders = readersAwaitAppend;
+                readersAwaitAppend = false;
                 changed.signalAll();
             } finally {
                 lock.unlock();
             }
-            if (wakesFeeds) {
-                feeds.forEach(Feed::requestRun);
+            if (wakesReaders) {
+                readers.forEach(Reader::requestRun);
             }
             if (next != null) {
                 next.run();

@@ -73,7 +73,7 @@ public final class PickingReader implements LogCursor.Reader {
         this.owner = owner;
         this.picker = picker;
         this.source = new BatchWalk.Source(partition);
-        this.cursor = new LogCursor(owner, partition, sees, this);
+        this.cursor = owner.cursor(partition, sees, this);
     }
 
     /** Returns the end (exclusive) of the offsets that can be read. */

@@ -33,7 +33,7 @@ public final class RecordLookup implements LogCursor.Reader {
     private RecordLookup(DeliveryLoop owner, Partition partition, long offset, Found found) {
         this.owner = owner;
         this.source = new BatchWalk.Source(partition);
-        this.cursor = new LogCursor(owner.reader(), partition, Visibility.COMMITTED, this);
+        this.cursor = new LogCursor(owner.reader(), null, partition, Visibility.COMMITTED, this);
         this.offset = offset;
         this.found = found;
     }

@@ -74,7 +74,7 @@ final class OffloadedStates<V> {
         this.index = index;
         this.codec = codec;
         this.services = services;
-        for (int i = 0; i < StateLog.SHARDS; i++) {
+        for (int i = 0; i < StateRecords.SHARDS; i++) {
             shelves.add(new ShardTracker());
         }
     }
@@ -141,7 +141,7 @@ final class OffloadedStates<V> {
         }
         shard.lock.lock();
         try {
-            System.arraycopy(at.tallies(), 0, shard.tallies, 0, StateLog.TALLIES);
+            System.arraycopy(at.tallies(), 0, shard.tallies, 0, StateCodec.TALLIES);
         } finally {
             shard.lock.unlock();
         }
@@ -236,7 +236,7 @@ final class OffloadedStates<V> {
     /** Visits the states with a deadline before the given time. */
     void due(long beforeMillis, int maxPerShard, StateIndex.DeadlineVisitor visitor) {
         try {
-            for (int i = 0; i < StateLog.SHARDS; i++) {
+            for (int i = 0; i < StateRecords.SHARDS; i++) {
                 index.due(i, beforeMillis, maxPerShard, visitor);
             }
         } catch (IOException | IllegalStateException e) {

@@ -17,6 +17,9 @@ import java.util.Objects;
  * @param <V> the state under one key; may be mutable
  */
 public interface StateCodec<V> {
+    /** The number of sums that a codec may maintain over its states. */
+    int TALLIES = 3;
+
     /**
      * Applies an event. An event that is invalid for the state changes nothing.
      *
@@ -81,7 +84,7 @@ public interface StateCodec<V> {
      * every event, so it must be fast for states with many events.
      *
      * @param sign 1 to add the contribution, or -1 to subtract it
-     * @param sums the {@link StateLog#TALLIES} sums, which an index stores by array position
+     * @param sums the {@link #TALLIES} sums, which an index stores by array position
      */
     default void tally(V state, int sign, long[] sums) {}
 

@@ -33,7 +33,7 @@ public final class StateIndex {
     private static final byte DEADLINE = 3;
     private static final byte END = 4;
     private static final byte[] NOTHING = {};
-    private static final int CHECKPOINT_BYTES = 4 + 16 + 4 + 8 + 8 + 8 * StateLog.TALLIES;
+    private static final int CHECKPOINT_BYTES = 4 + 16 + 4 + 8 + 8 + 8 * StateCodec.TALLIES;
     private static final int ROW_HEADER = 1 + 8 + 4;
 
     private final KeyValueSpace space;
@@ -84,7 +84,7 @@ public final class StateIndex {
             return null;
         }
         UUID topic = new UUID(in.getLong(), in.getLong());
-        long[] tallies = new long[StateLog.TALLIES];
+        long[] tallies = new long[StateCodec.TALLIES];
         var at =
                 new Checkpoint(
                         new TopicId(topic), in.getInt(), in.getLong(), in.getLong(), tallies);

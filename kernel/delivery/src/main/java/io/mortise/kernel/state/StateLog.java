@@ -47,11 +47,6 @@ import java.util.function.Function;
  * @param <V> the state under one key, guarded by its shard's lock
  */
 public final class StateLog<V> {
-    /** The number of shards. It must never change. */
-    public static final int SHARDS = 16;
-
-    /** The number of sums that a codec may maintain over its states. */
-    public static final int TALLIES = 3;
 
     /** Limits the work that is started at once when many deadlines coincide. */
     private static final int MAX_DUE_PER_SHARD = 4096;
@@ -81,7 +76,7 @@ public final class StateLog<V> {
         final PackedStates packed = new PackedStates();
 
         /** The sums over the shard's states, including those offloaded to the index. */
-        final long[] tallies = new long[TALLIES];
+        final long[] tallies = new long[StateCodec.TALLIES];
 
         /** The keys for which a snapshot is due. */
         final Set<String> unfolded = new LinkedHashSet<>();
@@ -131,7 +126,7 @@ public final class StateLog<V> {
         this.appends = new StateAppends<>(this, codec, states, this::failed);
         this.replay = new StateReplay<>(this, codec, counters, sleeping, states, appends);
         this.tidying = new StateLogCleaner<>(codec, states, appends);
-        for (int i = 0; i < SHARDS; i++) {
+        for (int i = 0; i < StateRecords.SHARDS; i++) {
             shards.add(new Shard<>(i));
         }
     }
@@ -159,7 +154,7 @@ public final class StateLog<V> {
     /** Returns the shard of a key. */
     public Shard<V> shard(String key) {
         byte[] bytes = key.getBytes(UTF_8);
-        return shards.get(Murmur2.partition(bytes, 0, bytes.length, SHARDS));
+        return shards.get(Murmur2.partition(bytes, 0, bytes.length, StateRecords.SHARDS));
     }
 
     /** Returns the writer that appends events on the event loop of {@code turn}. */
@@ -209,7 +204,7 @@ public final class StateLog<V> {
         return new TopicSpec(
                 TenantId.DEFAULT,
                 name,
-                SHARDS,
+                StateRecords.SHARDS,
                 Map.of(
                         "durability",
                         "DISK",

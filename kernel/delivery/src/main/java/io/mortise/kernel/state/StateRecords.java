@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * null value deletes either kind of record.
  */
 public final class StateRecords {
+    /** The number of shards, which are the partitions of a log's topic. It must never change. */
+    public static final int SHARDS = 16;
+
     /**
      * The format byte. It is greater than every event type, with which records of format 1 begin.
      */

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
@@ -141,7 +142,7 @@ final class QueueFilters {
     /** Returns true if any filter may match records of a topic. */
     boolean mayMatchIn(Topic topic) {
         for (Held each : filters.values()) {
-            if (Feeds.mayHold(topic, each.addresses())) {
+            if (TopicSelection.mayHold(topic, each.addresses())) {
                 return true;
             }
         }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.CatchUpReader;
 import io.mortise.kernel.delivery.CatchUpReader.Outcome;
 import io.mortise.kernel.delivery.Feed;
@@ -387,7 +388,7 @@ final class QueueReader implements CatchUpReader.Receiver {
         List<Backlog> found = new ArrayList<>();
         for (Backlog each : backlogs.all()) {
             Feed feed = each.progress().feed();
-            if (feed == null || Feeds.mayHold(feed.topic(), filter)) {
+            if (feed == null || TopicSelection.mayHold(feed.topic(), filter)) {
                 found.add(each);
             }
         }

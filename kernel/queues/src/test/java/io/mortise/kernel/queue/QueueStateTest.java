@@ -5,6 +5,7 @@ package io.mortise.kernel.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.state.StateRecords;
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.delivery.MemoryTopics.MemoryTopic;
 import io.mortise.kernel.state.StateLog;
@@ -120,11 +121,11 @@ class QueueStateTest {
         world.run(10_000);
         int before = records(log);
         publishToNobody(world, 3);
-        assertThat(records(log) - before).isBetween(1, 3 * StateLog.SHARDS);
+        assertThat(records(log) - before).isBetween(1, 3 * StateRecords.SHARDS);
         world.published("a/7", "left");
         before = records(log);
         publishToNobody(world, 3);
-        assertThat(records(log) - before).isLessThanOrEqualTo(3 * (StateLog.SHARDS + 1));
+        assertThat(records(log) - before).isLessThanOrEqualTo(3 * (StateRecords.SHARDS + 1));
         world.crash();
         world.published("a/8", "new");
         for (int i = 0; i < 100; i++) {

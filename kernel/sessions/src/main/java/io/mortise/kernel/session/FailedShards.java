@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.state.StateRecords;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
@@ -39,7 +40,7 @@ final class FailedShards {
     private final OfflineSessions offline;
     private final DeliveryServices services;
     private final Executor background;
-    private final AtomicIntegerArray recovering = new AtomicIntegerArray(StateLog.SHARDS);
+    private final AtomicIntegerArray recovering = new AtomicIntegerArray(StateRecords.SHARDS);
 
     FailedShards(
             StateLog<StoredSession> log,

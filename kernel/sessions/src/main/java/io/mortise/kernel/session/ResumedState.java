@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
@@ -116,7 +117,7 @@ final class ResumedState {
     boolean hasImplicitPositions() {
         return positions.tableId() != PositionTable.NONE.id()
                 || subscriptions.stream()
-                        .anyMatch(it -> Feeds.wildcard(Feeds.firstLevel(it.filter())));
+                        .anyMatch(it -> TopicSelection.isWildcard(TopicSelection.firstLevel(it.filter())));
     }
 
     /** Returns the connection's own copy of the filter starts, which the connection updates. */

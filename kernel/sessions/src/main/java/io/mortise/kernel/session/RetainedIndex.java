@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
@@ -115,7 +116,7 @@ final class RetainedIndex {
 
     private static String literalPrefix(String[] levels) {
         int literals = 0;
-        while (literals < levels.length && !Feeds.wildcard(levels[literals])) {
+        while (literals < levels.length && !TopicSelection.isWildcard(levels[literals])) {
             literals++;
         }
         return String.join("/", Arrays.asList(levels).subList(0, literals));

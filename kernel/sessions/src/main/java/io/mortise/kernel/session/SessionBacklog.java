@@ -4,6 +4,7 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.delivery.LogPosition;
 import io.mortise.kernel.delivery.PartitionKey;
@@ -85,7 +86,7 @@ final class SessionBacklog {
     }
 
     boolean subscribesTo(Topic topic) {
-        return subscriptions.stream().anyMatch(it -> Feeds.mayHold(topic, it.filter()));
+        return subscriptions.stream().anyMatch(it -> TopicSelection.mayHold(topic, it.filter()));
     }
 
     /** Returns true if a message of the topic was sent and is not acknowledged. */
@@ -106,7 +107,7 @@ final class SessionBacklog {
             Security security,
             long max) {
         List<Subscription> here =
-                subscriptions.stream().filter(it -> Feeds.mayHold(topic, it.filter())).toList();
+                subscriptions.stream().filter(it -> TopicSelection.mayHold(topic, it.filter())).toList();
         List<AddressFilter> filters = here.stream().map(Subscription::filter).toList();
         long count = 0;
         for (int i = 0; i < topic.partitionCount() && !here.isEmpty() && count < max; i++) {

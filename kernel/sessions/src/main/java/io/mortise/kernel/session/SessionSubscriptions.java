@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.ClientSubscriber;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feeds;
@@ -81,8 +82,8 @@ final class SessionSubscriptions {
     }
 
     private void count(AddressFilter filter, int change) {
-        String first = Feeds.firstLevel(filter);
-        if (Feeds.wildcard(first)) {
+        String first = TopicSelection.firstLevel(filter);
+        if (TopicSelection.isWildcard(first)) {
             wildcards += change;
         } else if (!first.startsWith("$")) {
             firstLevels.merge(first, change, (a, b) -> a + b == 0 ? null : a + b);
@@ -127,8 +128,8 @@ final class SessionSubscriptions {
 
     /** Returns the partitions whose records may match a filter. */
     Set<PartitionKey> partitions(AddressFilter filter) {
-        String first = Feeds.firstLevel(filter);
-        return partitions(Feeds.wildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
+        String first = TopicSelection.firstLevel(filter);
+        return partitions(TopicSelection.isWildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
     }
 
     /** Returns the partitions of all topics, or of the named ones and the catch-all. */
@@ -153,7 +154,7 @@ final class SessionSubscriptions {
 
     /** Returns true if a filter other than the one just added begins with a wildcard. */
     boolean hadWildcardBefore(AddressFilter added) {
-        return wildcards > (Feeds.wildcard(Feeds.firstLevel(added)) ? 1 : 0);
+        return wildcards > (TopicSelection.isWildcard(TopicSelection.firstLevel(added)) ? 1 : 0);
     }
 
     /**
@@ -161,7 +162,7 @@ final class SessionSubscriptions {
      * topic, begins with any literal level.
      */
     boolean hadLiteralBefore(AddressFilter added, Topic topic) {
-        String first = Feeds.firstLevel(added);
+        String first = TopicSelection.firstLevel(added);
         if (isCatchAll(topic)) {
             return firstLevels.size() > (firstLevels.getOrDefault(first, 0) == 1 ? 1 : 0);
         }

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.security.Security;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
@@ -96,8 +98,14 @@ final class SharedGroups {
         services.scheduler().execute(() -> look(tenant, filter.text()));
     }
 
-    /** The callbacks of a join, called on the session's event loop. */
+    /** The session that joins a group. Its methods are called on its event loop. */
     interface Joining {
+        /** Returns the client whose access rules apply to the group's messages. */
+        Security.Client client();
+
+        /** Returns the request that opened the session. */
+        SessionRequest request();
+
         /** Called with the session's consumer of the group. Messages may arrive immediately. */
         void consumer(QueueConsumer consumer);
 
@@ -106,11 +114,11 @@ final class SharedGroups {
     }
 
     /** Joins a group asynchronously, creating it if necessary. */
-    void join(OnlineSession session, AddressFilter filter, QueueListener to, Joining joining) {
-        Executor loop = session.request().loop();
+    void join(AddressFilter filter, QueueListener to, Joining joining) {
+        Executor loop = joining.request().loop();
         QueueSpec spec =
                 new QueueSpec(
-                        session.principal().tenant(),
+                        joining.request().principal().tenant(),
                         filter.text(),
                         true,
                         QueueOptions.DEFAULT.withDeliveryLimit(-1),
@@ -119,7 +127,7 @@ final class SharedGroups {
                 .whenComplete(
                         (declared, failed) -> {
                             if (failed == null) {
-                                join(session, filter, to, joining, (NamedQueue) declared.queue());
+                                join(filter, to, joining, (NamedQueue) declared.queue());
                             } else {
                                 joining.completed(refusal(failed));
                             }
@@ -127,29 +135,28 @@ final class SharedGroups {
     }
 
     private void join(
-            OnlineSession session,
             AddressFilter filter,
             QueueListener to,
             Joining joining,
             NamedQueue queue) {
-        Executor loop = session.request().loop();
-        ConsumerSpec spec = new ConsumerSpec(loop, session.request().receiveMaximum(), 0, true);
-        joining.consumer(queue.consume(spec, to, address -> mayRead(session, address)));
+        Executor loop = joining.request().loop();
+        ConsumerSpec spec = new ConsumerSpec(loop, joining.request().receiveMaximum(), 0, true);
+        joining.consumer(queue.consume(spec, to, address -> mayRead(joining.client(), address)));
         queue.addFilter(filter.within(), loop)
                 .whenComplete(
                         (done, failed) -> {
                             Refusal refusal = failed == null ? null : refusal(failed);
                             if (refusal != null && refusal.reason() == Reason.UNKNOWN_RESOURCE) {
-                                join(session, filter, to, joining); // Its last member just left.
+                                join(filter, to, joining); // Its last member just left.
                             } else {
                                 joining.completed(refusal);
                             }
                         });
     }
 
-    private boolean mayRead(OnlineSession session, Address address) {
+    private boolean mayRead(Security.Client client, Address address) {
         return services.security()
-                .allowed(session, Operation.READ, ResourceType.TOPIC, address.toString());
+                .allowed(client, Operation.READ, ResourceType.TOPIC, address.toString());
     }
 
     private static Refusal refusal(Throwable failed) {

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.security.Security;
 import io.mortise.kernel.delivery.RecordView;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -155,7 +157,17 @@ final class SharedSubscriptions {
 
         void join(Journal.Confirmation then) {
             joined = then;
-            groups.join(session, subscription.filter(), this, this);
+            groups.join(subscription.filter(), this, this);
+        }
+
+        @Override
+        public Security.Client client() {
+            return session;
+        }
+
+        @Override
+        public SessionRequest request() {
+            return session.request();
         }
 
         @Override

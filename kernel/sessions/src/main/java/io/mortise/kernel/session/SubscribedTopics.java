@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.broker.Topic;
@@ -39,7 +40,7 @@ public final class SubscribedTopics {
 
     private static boolean subscribes(String key, StoredSession session, Topic topic) {
         for (var subscription : session.subscriptions.values()) {
-            if (Feeds.mayHold(topic, subscription.filter())
+            if (TopicSelection.mayHold(topic, subscription.filter())
                     && key.startsWith(StateLog.key(topic.tenant(), ""))) {
                 return true;
             }

@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.delivery.DeliveryLoop;
 import io.mortise.kernel.delivery.Feed;
 import io.mortise.kernel.delivery.Feeds;
@@ -277,7 +278,7 @@ final class Subscribing {
         inFlight.each(
                 (id, state, qos, partition, place) -> {
                     Topic topic = partition == null ? null : topics.find(partition.topic());
-                    if (qos == 1 && topic != null && Feeds.mayHold(topic, filter)) {
+                    if (qos == 1 && topic != null && TopicSelection.mayHold(topic, filter)) {
                         inFlight.noted(id);
                         journal.note(SessionEvents.outbound(id, state, qos, partition, place));
                     }

@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.state.StateRecords;
 import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.state.StateLog;
@@ -107,7 +108,7 @@ class SleepingSessionsTest {
         assertThat(inMemory()).isZero();
         world.run(320_000);
         int rows = space.size();
-        assertThat(rows).isLessThanOrEqualTo(StateLog.SHARDS); // checkpoints alone
+        assertThat(rows).isLessThanOrEqualTo(StateRecords.SHARDS); // checkpoints alone
         assertThat(world.connected("c7", false, 100, 10).session().present()).isFalse();
     }
 

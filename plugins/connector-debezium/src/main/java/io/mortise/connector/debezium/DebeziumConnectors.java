@@ -16,13 +16,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** Entry of the plugin. */
+/** Entry point of the plugin, which provides one source connector for each kind of database. */
 public final class DebeziumConnectors implements ConnectorProvider {
     private List<Connector> connectors = List.of();
 
     @Override
     public Registration start(PluginContext context, Path directory) {
-        // BSON's codecs initialise each other: two threads that use them first would deadlock.
+        // BSON's codecs initialise each other, so concurrent first use would deadlock.
         var _ = new BsonDocumentCodec();
         var drivers = new Drivers(directory.resolve("drivers"));
         connectors =

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Changes of databases, captured by Debezium. */
+/** Change data capture from databases with an embedded Debezium. */
 @NullMarked
 package io.mortise.connector.debezium;
 

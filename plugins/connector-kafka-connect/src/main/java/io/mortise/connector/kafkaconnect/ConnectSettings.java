@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Settings of Kafka Connect's connectors as the broker knows settings. Defaults are told and not
- * filled in: connectors ask whether something was given.
+ * Describes a Kafka Connect connector's configuration as the broker's settings. The connector's
+ * defaults are documented but not filled in, because connectors check whether a setting was given.
  */
 final class ConnectSettings {
     static final String CLASS = "connector.class";
@@ -32,7 +32,8 @@ final class ConnectSettings {
     private static final String GENERAL = "Kafka Connect";
 
     /**
-     * Names of secrets that connectors hand on without declaring them, or declare as plain texts.
+     * Matches the names of secrets that connectors pass on without declaring them, or declare as
+     * plain strings.
      */
     private static final Pattern SECRET =
             Pattern.compile(
@@ -44,27 +45,28 @@ final class ConnectSettings {
             Pattern.compile(
                     "(producer|consumer|admin)\\.override\\.(bootstrap.servers|partitioner.class|interceptor.classes)");
 
-    /** What definitions for a worker have beside the connector's own, and is understood here. */
+    /**
+     * The worker-level settings that a connector's definition may contain and that are supported
+     * here.
+     */
     private static final List<Setting> COMMON =
             List.of(
                     Setting.text(CLASS, "the connector's class; its short name is enough")
                             .in(GENERAL),
                     Setting.text(
                                     VERSION,
-                                    "which of several versions that were dropped in; the latest if"
-                                            + " not said")
+                                    "the version to use if several are installed; the latest by default")
                             .in(GENERAL),
-                    Setting.integer("tasks.max", "how many tasks share the work, at most")
+                    Setting.integer("tasks.max", "the maximum number of tasks")
                             .between(1, 1_000)
                             .orElse("1")
                             .in(GENERAL),
                     Setting.text(
                                     "key.converter",
-                                    "class that makes keys bytes and back; without it texts are as"
-                                            + " they are, and all else is JSON")
+                                    "the converter class for keys; by default, strings and bytes are unchanged and other data is JSON")
                             .in(GENERAL),
-                    Setting.text("value.converter", "the same for values").in(GENERAL),
-                    Setting.text("header.converter", "the same for headers").in(GENERAL),
+                    Setting.text("value.converter", "the converter class for values").in(GENERAL),
+                    Setting.text("header.converter", "the converter class for headers").in(GENERAL),
                     Setting.list("transforms", "names of transforms, in order").in(GENERAL),
                     Setting.list("predicates", "names of predicates, which transforms refer to")
                             .in(GENERAL));
@@ -73,12 +75,11 @@ final class ConnectSettings {
             List.of(
                     Setting.text(
                                     REGEX,
-                                    "in place of topics: all whose whole name matches, new ones"
-                                            + " too")
+                                    "instead of topics: reads every topic whose whole name matches, including new topics")
                             .in(GENERAL),
                     Setting.integer(
                                     COMMIT_INTERVAL,
-                                    "how often a connector that gathers records commits them, in"
+                                    "how often a connector that buffers records commits them, in"
                                             + " milliseconds")
                             .between(1, Integer.MAX_VALUE)
                             .orElse("60000")
@@ -88,26 +89,27 @@ final class ConnectSettings {
             List.of(
                     Setting.text(
                                     OWN_TOPICS,
-                                    "what the connector is told as topics, where these are not the"
-                                            + " ones that it writes to")
+                                    "passed to the connector as its topics setting, if these are not the topics that it writes to")
                             .in(GENERAL),
                     Setting.text(
                                     "exactly.once.support",
-                                    "required: refuses a connector that cannot be exactly once")
+                                    "required: rejects a connector without exactly-once support")
                             .oneOf("requested", "required")
                             .orElse("requested")
                             .in(GENERAL),
                     Setting.text(
                                     "transaction.boundary",
-                                    "what is committed together: each poll, or what the connector"
-                                            + " says")
+                                    "the unit of a commit: each poll, or the transactions that the connector defines")
                             .oneOf("poll", "connector", "interval")
                             .orElse("poll")
                             .in(GENERAL));
 
     private ConnectSettings() {}
 
-    /** Settings that Kafka's worker would follow, and that must not be passed over in silence. */
+    /**
+     * Returns a fault for each setting that Kafka's worker would apply but that is unsupported here
+     * and unsafe to ignore.
+     */
     static List<SettingFault> unsupported(Settings settings) {
         List<SettingFault> faults = new ArrayList<>();
         new TreeMap<>(settings.all())
@@ -139,7 +141,10 @@ final class ConnectSettings {
     }
 
     /**
-     * @param given names in a definition: secrets among them are known by these
+     * Returns the common settings followed by those that the connector declares.
+     *
+     * @param given the setting names in a connector's definition, in which undeclared secrets are
+     *     recognized by name
      */
     static List<Setting> of(ConfigDef definition, boolean sink, Set<String> given) {
         List<Setting> settings = new ArrayList<>(COMMON);
@@ -156,8 +161,8 @@ final class ConnectSettings {
                 .forEach(
                         name ->
                                 settings.add(
-                                        Setting.text(name, "a secret that is handed on").hidden()));
-        settings.add(Setting.text("*", "what converters, transforms and drivers are told"));
+                                        Setting.text(name, "a secret for the connector").hidden()));
+        settings.add(Setting.text("*", "settings for converters, transforms and drivers"));
         return settings;
     }
 

@@ -28,9 +28,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A connector of Kafka Connect as the broker sees it. */
+/** Adapts a Kafka Connect connector class to the broker's connector interface. */
 abstract class HostedConnector implements Connector {
-    /** The broker's own affair: connectors that ask for them are given them. */
+    /**
+     * Settings that the broker manages and supplies to the connector. The connector's validation
+     * errors for them are ignored.
+     */
     private static final Set<String> BROKERS = Set.of("name", "topics", "topics.regex");
 
     private final Found found;
@@ -39,7 +42,9 @@ abstract class HostedConnector implements Connector {
     final RunningConnectors running;
 
     /**
-     * @param given names of the settings in the definition that means it
+     * Creates the adapter for a connector class.
+     *
+     * @param given the setting names in the definition that refers to this connector
      */
     HostedConnector(
             Found found, PluginFolders others, RunningConnectors running, Set<String> given) {
@@ -49,13 +54,13 @@ abstract class HostedConnector implements Connector {
         this.running = running;
     }
 
-    /** Its class. */
+    /** Returns the name of the connector class. */
     @Override
     public final String name() {
         return found.type().getName();
     }
 
-    /** Calls an instance that does not run. */
+    /** Calls a new instance of the connector that is not started. */
     final <T> T ask(Question<T> question) {
         ConnectPlugin plugin = found.plugin();
         try {
@@ -65,7 +70,7 @@ abstract class HostedConnector implements Connector {
         } catch (Exception | Error broken) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    name() + " of " + plugin.title() + " does not answer: " + broken);
+                    name() + " of " + plugin.title() + " threw an exception: " + broken);
         }
     }
 
@@ -91,7 +96,7 @@ abstract class HostedConnector implements Connector {
 
     abstract boolean isSink();
 
-    /** Each setting by itself; what goes on with the other system is looked at by {@link #test}. */
+    /** Validates each setting without contacting the external system, which {@link #test} does. */
     @Override
     public List<SettingFault> validate(Settings settings) {
         Map<String, String> config = config("", settings);
@@ -101,7 +106,7 @@ abstract class HostedConnector implements Connector {
         return faults;
     }
 
-    /** Of converters, transforms and predicates, found by making them. */
+    /** Validates the converters, transforms and predicates by creating them. */
     private List<SettingFault> partFaults(Map<String, String> config) {
         List<SettingFault> faults = new ArrayList<>();
         try (var parts = new Parts(found.plugin(), others, config)) {
@@ -133,7 +138,7 @@ abstract class HostedConnector implements Connector {
         return faults;
     }
 
-    /** By the connector's own validation, which reaches for the other system where it can. */
+    /** Runs the connector's own validation, which may contact the external system. */
     @Override
     public final void test(TaskContext context) {
         Map<String, String> config = definition(context).config();

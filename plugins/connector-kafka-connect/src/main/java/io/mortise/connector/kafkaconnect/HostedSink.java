@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** A sink of Kafka Connect. */
+/** A hosted Kafka Connect sink connector. */
 final class HostedSink extends HostedConnector implements SinkConnector {
     HostedSink(Found found, PluginFolders others, RunningConnectors running, Set<String> given) {
         super(found, others, running, given);
@@ -30,7 +30,10 @@ final class HostedSink extends HostedConnector implements SinkConnector {
         return true;
     }
 
-    /** What a repeated record does is up to the connector: an upsert does nothing. */
+    /**
+     * Returns at-least-once. The effect of a duplicate depends on the connector; for an upsert
+     * there is none.
+     */
     @Override
     public Guarantee guarantee(Settings settings) {
         return Guarantee.AT_LEAST_ONCE;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A source of Kafka Connect. */
+/** A hosted Kafka Connect source connector. */
 final class HostedSource extends HostedConnector implements SourceConnector {
     HostedSource(Found found, PluginFolders others, RunningConnectors running, Set<String> given) {
         super(found, others, running, given);
@@ -32,7 +32,10 @@ final class HostedSource extends HostedConnector implements SourceConnector {
         return false;
     }
 
-    /** Positions are committed with the records; it is for the connector to go on from there. */
+    /**
+     * Returns exactly-once if the connector declares support for it. Positions are always committed
+     * with the records, but the connector must resume from them exactly.
+     */
     @Override
     public Guarantee guarantee(Settings settings) {
         return isExact(config("", settings)) ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE;
@@ -45,7 +48,7 @@ final class HostedSource extends HostedConnector implements SourceConnector {
                         return source(connector).exactlyOnceSupport(config)
                                 == ExactlyOnceSupport.SUPPORTED;
                     } catch (RuntimeException lacksSettings) {
-                        return false; // asked before anybody has written them
+                        return false; // called before the settings are complete
                     }
                 });
     }
@@ -64,7 +67,7 @@ final class HostedSource extends HostedConnector implements SourceConnector {
                 && !isExact(config)) {
             faults.add(
                     new SettingFault(
-                            "exactly.once.support", "the connector says that it cannot be"));
+                            "exactly.once.support", "the connector does not support it"));
         }
         if (faults.isEmpty()
                 && settings.text("transaction.boundary").equals("connector")
@@ -73,7 +76,7 @@ final class HostedSource extends HostedConnector implements SourceConnector {
             faults.add(
                     new SettingFault(
                             "transaction.boundary",
-                            "the connector has no transactions of its own"));
+                            "the connector cannot define transaction boundaries"));
         }
         return faults;
     }
@@ -83,7 +86,10 @@ final class HostedSource extends HostedConnector implements SourceConnector {
         return TopicCreation.of(settings, topic);
     }
 
-    /** Only a connector that runs can divide its work; tasks that get none stay idle. */
+    /**
+     * Returns the maximum, because only a running connector can divide its work. Tasks without work
+     * stay idle.
+     */
     @Override
     public int tasks(Settings settings, int most) {
         return most;

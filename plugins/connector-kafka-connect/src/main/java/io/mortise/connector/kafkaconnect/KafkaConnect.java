@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Entry of the plugin: the connectors of Kafka Connect that lie below {@code plugin.path}. */
+/** Entry point of the plugin, which provides the connectors found in {@code plugin.path}. */
 public final class KafkaConnect implements ConnectorProvider {
     private final RunningConnectors running = new RunningConnectors();
     private @Nullable PluginFolders folders;
@@ -43,8 +43,10 @@ public final class KafkaConnect implements ConnectorProvider {
     }
 
     /**
-     * @param paths folders below which connectors are dropped in
-     * @param directory for what is unpacked
+     * Opens the plugin folders.
+     *
+     * @param paths the folders that contain Kafka Connect plugins
+     * @param directory the directory below which their jars are copied or unpacked
      */
     Registration open(List<Path> paths, Path directory) throws IOException {
         PluginFolders opened =
@@ -79,10 +81,10 @@ public final class KafkaConnect implements ConnectorProvider {
     }
 
     /**
-     * By {@code connector.class}, as definitions for Kafka Connect have it, or {@code type}: the
-     * class, its short name, or that without "Connector".
+     * Finds the connector that {@code connector.class} or, if that is absent, {@code type} names.
+     * The name may be the full class name, the simple name, or the simple name without "Connector".
      *
-     * @throws RefusedException the name fits several, or the version that is asked for is not there
+     * @throws RefusedException if the name is ambiguous, or the requested version is not installed
      */
     @Override
     public @Nullable Connector find(Map<String, String> settings) {
@@ -97,7 +99,7 @@ public final class KafkaConnect implements ConnectorProvider {
         if (meant.size() > 1) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
-                    "'%s' may mean any of %s: write the whole name"
+                    "'%s' may mean any of %s: use the full class name"
                             .formatted(
                                     name, meant.stream().map(it -> it.type().getName()).toList()));
         }

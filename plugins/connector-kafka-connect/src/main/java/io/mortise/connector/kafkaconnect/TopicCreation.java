@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What {@code topic.creation.*} says of the topics that a source writes to (KIP-158). */
+/** Reads the {@code topic.creation.*} settings for the topics that a source writes to (KIP-158). */
 final class TopicCreation {
     private static final String ALL = "topic.creation.";
     private static final String DEFAULT = ALL + "default.";
@@ -17,8 +17,9 @@ final class TopicCreation {
     private TopicCreation() {}
 
     /**
-     * The configuration of a topic that is new, and {@code partitions}; empty if the settings say
-     * nothing. How often it is replicated is the broker's affair.
+     * Returns the configuration of a new topic, including {@code partitions}, or an empty map if no
+     * {@code topic.creation.default.*} setting is given. The replication factor is omitted, because
+     * the broker decides it.
      */
     static Map<String, String> of(Settings settings, String topic) {
         Map<String, String> standard = settings.below(DEFAULT);

@@ -1,8 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Hosts unmodified connectors of Kafka Connect: {@code plugin} finds and loads them, {@code record}
- * converts and transforms, {@code task} runs them, {@code rest} answers Kafka Connect's own tools.
+ * Hosts unmodified Kafka Connect connectors. {@code plugin} finds and loads them, {@code record}
+ * converts and transforms records, {@code task} runs them, and {@code rest} serves Kafka Connect's
+ * REST API.
  */
 @NullMarked
 package io.mortise.connector.kafkaconnect;

@@ -17,17 +17,20 @@ public enum Database {
         this.connectorClass = connectorClass;
     }
 
-    /** As its makers write it. */
+    /** Returns the product name, as its vendor spells it. */
     public String title() {
         return title;
     }
 
-    /** Of Kafka Connect. */
+    /** Returns the name of Debezium's Kafka Connect connector class. */
     public String connectorClass() {
         return connectorClass;
     }
 
-    /** Whether its log says what changed in a table's definition and not what the table is like. */
+    /**
+     * Returns true if the database logs only changes to table definitions, so that Debezium needs a
+     * schema history to know the current ones.
+     */
     public boolean needsSchemaHistory() {
         return this == MYSQL || this == MARIADB;
     }

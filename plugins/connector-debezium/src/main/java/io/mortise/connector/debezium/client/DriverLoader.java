@@ -12,8 +12,8 @@ import java.net.URLConnection;
 import java.util.List;
 
 /**
- * Sees drivers that the user brings, and has copies of its own of Debezium's classes: those that
- * the plugin's loader makes cannot see them.
+ * Loads the JDBC drivers that the user supplies. It defines its own copies of Debezium's classes,
+ * because classes defined by the plugin's loader cannot see those drivers.
  */
 final class DriverLoader extends URLClassLoader {
     private static final List<String> DRIVERS = List.of("com.mysql.", "org.mariadb.");
@@ -32,7 +32,10 @@ final class DriverLoader extends URLClassLoader {
         super("debezium-drivers", drivers, plugin);
     }
 
-    /** Not from the JDK's cache of jars: the loader of the plugin's last version closes those. */
+    /**
+     * Opens a resource without the JDK's jar cache, because the loader of the plugin's previous
+     * version closes the cached jars.
+     */
     @Override
     public @Nullable InputStream getResourceAsStream(String name) {
         URL url = getResource(name);

@@ -7,8 +7,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 
 /**
- * Has JDBC forget the drivers of the loader that this class comes from, which they would hold for
- * ever. JDBC lets nobody else do that.
+ * Deregisters the JDBC drivers of this class's loader, which would otherwise keep the loader alive
+ * forever. DriverManager allows this only to a caller that can load the driver.
  */
 public final class DriverSweeper implements Runnable {
     private static final String MYSQL_CLEANUP =
@@ -18,7 +18,7 @@ public final class DriverSweeper implements Runnable {
     public void run() {
         ClassLoader own = DriverSweeper.class.getClassLoader();
         boolean mysql = false;
-        // Asking registers this loader's copy of each driver that another plugin has registered.
+        // This call registers this loader's copy of each driver that another plugin has registered.
         var _ = DriverManager.getDrivers();
         for (Driver driver : DriverManager.drivers().toList()) {
             if (own.equals(driver.getClass().getClassLoader())) {
@@ -34,7 +34,7 @@ public final class DriverSweeper implements Runnable {
             try {
                 Class.forName(MYSQL_CLEANUP, true, own).getMethod("uncheckedShutdown").invoke(null);
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("MySQL's driver does not end its thread", e);
+                throw new IllegalStateException("cannot stop the MySQL driver's thread", e);
             }
         }
     }

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Class loaders of Debezium's connectors. Drivers whose licence does not let them be shipped are
- * jars that the user puts into a folder.
+ * Provides the class loaders for Debezium's connectors. Drivers that cannot be shipped because of
+ * their licence are loaded from jars that the user puts into a folder.
  */
 public final class Drivers implements AutoCloseable {
     private final Path folder;
@@ -28,9 +28,9 @@ public final class Drivers implements AutoCloseable {
     }
 
     /**
-     * The loader that has a database's connector and its driver.
+     * Returns the class loader for a database's connector and driver.
      *
-     * @throws IllegalStateException the driver is missing
+     * @throws IllegalStateException if the driver is missing
      */
     public ClassLoader loader(Database database) {
         return switch (database) {
@@ -47,11 +47,11 @@ public final class Drivers implements AutoCloseable {
         }
         var loader = new DriverLoader(jars(), Drivers.class.getClassLoader());
         try {
-            Class.forName(driver, true, loader); // registers itself, and Debezium asks for that
+            Class.forName(driver, true, loader); // Debezium needs the driver registered
         } catch (ClassNotFoundException e) {
             close(loader);
             throw new IllegalStateException(
-                    "%s's driver is missing, as its licence does not let it come with Mortise: put %s-VERSION.jar of Maven Central into %s and start the connector again"
+                    "%s's driver is missing, because its licence does not allow shipping it with Mortise: put %s-VERSION.jar from Maven Central into %s and start the connector again"
                             .formatted(database.title(), jar, folder.toAbsolutePath().normalize()),
                     e);
         }
@@ -78,7 +78,7 @@ public final class Drivers implements AutoCloseable {
         }
     }
 
-    /** Debezium's connector for a database. */
+    /** Creates an instance of Debezium's connector for a database. */
     public static SourceConnector connector(Database database, ClassLoader loader) {
         try {
             return loader.loadClass(database.connectorClass())
@@ -92,7 +92,7 @@ public final class Drivers implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        // On an application's class path the drivers are the application's, too.
+        // On an application's class path, the drivers are shared with the application.
         if (!ClassLoader.getSystemClassLoader().equals(Drivers.class.getClassLoader())) {
             new DriverSweeper().run();
         }
@@ -113,7 +113,7 @@ public final class Drivers implements AutoCloseable {
         endMongoPruner();
     }
 
-    /** MongoDB's driver keeps a thread for its buffers, and has no public way to end it. */
+    /** Stops the buffer pruning thread of MongoDB's driver, which has no public API for that. */
     private static void endMongoPruner() {
         try {
             Class<?> pool = Class.forName("com.mongodb.internal.connection.PowerOfTwoBufferPool");
@@ -121,7 +121,7 @@ public final class Drivers implements AutoCloseable {
             end.setAccessible(true);
             end.invoke(pool.getField("DEFAULT").get(null));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("MongoDB's driver does not end its thread", e);
+            throw new IllegalStateException("cannot stop the MongoDB driver's thread", e);
         }
     }
 

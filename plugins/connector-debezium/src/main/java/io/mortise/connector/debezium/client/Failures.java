@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What went wrong in Debezium, in plain words with what to do. */
+/** Classifies Debezium's failures as retriable or fatal, and adds advice to known ones. */
 public final class Failures {
     /**
-     * A known one.
+     * A known failure, with the pattern of its message and its remedy.
      *
-     * @param retriable it may pass without anybody's help
+     * @param retriable whether the failure may end without intervention
      */
     private record Known(Pattern text, boolean retriable, String remedy) {
         Known(String text, boolean retriable, String remedy) {
@@ -28,7 +28,7 @@ public final class Failures {
                     new Known(
                             "Packet for query is too large",
                             true,
-                            "or what answers there is no MySQL"),
+                            "the server at this address may not be MySQL"),
                     new Known(
                             "Failed to properly convert data value for .* of type _",
                             false,
@@ -69,23 +69,24 @@ public final class Failures {
                     new Known(
                             "replication slot .* is active",
                             true,
-                            "somebody else reads this replication slot: give each connector a"
-                                    + " slot.name of its own"),
+                            "another client reads this replication slot: give each"
+                                    + " connector its own slot.name"),
                     new Known(
                             "all replication slots are in use",
                             false,
-                            "raise max_replication_slots or drop slots that nobody reads (select *"
+                            "raise max_replication_slots or drop unused slots (select *"
                                     + " from pg_replication_slots)"),
                     new Known(
                             "replication slots|replication role|REPLICATION attribute|start WAL"
                                     + " sender",
                             false,
-                            "the user lacks a right: ALTER ROLE ... REPLICATION"),
+                            "the user lacks a privilege: ALTER ROLE ... REPLICATION"),
                     new Known(
                             "create.{0,30} publication\\b|publication autocreation|must be owner of"
                                     + " table",
                             false,
-                            "the user may not make the publication: create it as superuser (CREATE"
+                            "the user is not allowed to create the publication:"
+                                    + " create it as superuser (CREATE"
                                 + " PUBLICATION dbz_publication FOR TABLE ...) or set"
                                 + " publication.autocreate.mode=filtered and let the user own the"
                                 + " tables"),
@@ -95,7 +96,7 @@ public final class Failures {
                                 + " no longer be in the oplog",
                             false,
                             "the database has deleted changes that were not read yet: set"
-                                    + " snapshot.mode=when_needed to copy the tables anew"),
+                                    + " snapshot.mode=when_needed to copy the tables again"),
                     new Known(
                             "binlog_format|log_bin|binary logging|binlog_row_image",
                             false,
@@ -104,18 +105,18 @@ public final class Failures {
                     new Known(
                             "REPLICATION (CLIENT|SLAVE)|BINLOG MONITOR|RELOAD|FLUSH_TABLES",
                             false,
-                            "the user lacks a right: GRANT SELECT, RELOAD, SHOW DATABASES,"
+                            "the user lacks a privilege: GRANT SELECT, RELOAD, SHOW DATABASES,"
                                     + " REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO ..."),
                     new Known(
                             "only supported on replica sets",
                             false,
-                            "MongoDB has change streams only as a replica set, which may have one"
-                                    + " member"),
+                            "MongoDB supports change streams only on a replica set;"
+                                    + " one member is enough"),
                     new Known(
                             "schema isn't known to this connector|history topic is missing",
                             false,
                             "set snapshot.mode=recovery once to read the definitions of the tables"
-                                    + " anew"));
+                                    + " again"));
 
     private static final Known LONG_INTERVAL =
             new Known(
@@ -133,7 +134,11 @@ public final class Failures {
                         .anyMatch(it -> it.getClassName().equals("org.postgresql.util.PGInterval"));
     }
 
-    /** What the broker is to be told. */
+    /**
+     * Returns the exception to report to the broker: a {@link RetriableException} if the failure is
+     * transient, otherwise an {@link IllegalStateException}. Its message is that of the root cause,
+     * followed by the remedy if one is known.
+     */
     public static Exception explain(Throwable failure) {
         boolean retriable = false;
         Throwable deepest = failure;
@@ -164,7 +169,7 @@ public final class Failures {
                 : new IllegalStateException(reason, failure);
     }
 
-    /** The database is away or busy. */
+    /** Returns true if the failure is transient, because the database is unavailable or busy. */
     private static boolean passing(Throwable cause) {
         if (cause instanceof SQLException database) {
             String state = database.getSQLState();

@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Debezium's history of table definitions in the broker's log. Debezium makes it by its name, and a
- * setting names its journal among {@link Journals}.
+ * Stores Debezium's history of table definitions in the broker's log. Debezium instantiates this
+ * class by name, so a setting identifies its journal in {@link Journals}.
  */
 public final class JournalSchemaHistory extends AbstractSchemaHistory {
-    /** Names the journal. */
+    /** The setting that holds the journal's name in {@link Journals}. */
     public static final String JOURNAL = "schema.history.internal.journal";
 
     private Journal journal() {
@@ -37,7 +37,7 @@ public final class JournalSchemaHistory extends AbstractSchemaHistory {
                                     .write(record.document())
                                     .getBytes(UTF_8));
         } catch (IOException e) {
-            throw new SchemaHistoryException("a table's definition cannot be written", e);
+            throw new SchemaHistoryException("cannot write a table definition to the history", e);
         }
     }
 

@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Journals of running tasks, for objects that Debezium makes from nothing but texts. */
+/**
+ * A registry of the running tasks' journals, for objects that Debezium creates by reflection and
+ * configures with strings only.
+ */
 public final class Journals {
     private static final Map<String, Journal> LENT = new ConcurrentHashMap<>();
     private static final AtomicLong NUMBERS = new AtomicLong();
@@ -17,9 +20,9 @@ public final class Journals {
     private Journals() {}
 
     /**
-     * Offers a journal until it is {@link #withdraw}n.
+     * Registers a journal until {@link #withdraw} is called.
      *
-     * @return the name to {@link #get} it by
+     * @return the name to pass to {@link #get}
      */
     public static String lend(Journal journal) {
         String name = Long.toString(NUMBERS.getAndIncrement());

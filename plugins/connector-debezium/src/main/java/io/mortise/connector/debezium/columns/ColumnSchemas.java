@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 
-/** The schemas of converted columns. They are strings that know the column's type. */
+/** Builds the schemas of converted columns, which carry the column's type as parameters. */
 public final class ColumnSchemas {
     /** The name of a schema whose strings are JSON that is written without quotes. */
     public static final String LITERAL = "io.mortise.JsonLiteral";

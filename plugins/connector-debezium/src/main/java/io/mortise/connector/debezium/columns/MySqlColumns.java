@@ -42,7 +42,7 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
     private static final String ZERO_TIMESTAMP = "0000-00-00T00:00:00";
     private static final int UNSIGNED_LONG_DIGITS = 20;
 
-    /** The binary log counts years from here, and stores the year 0 as this one. */
+    /** The binary log stores a year as an offset from this one, and the year 0 as offset 0. */
     private static final int BASE_YEAR = 1900;
 
     private ColumnModes modes = ColumnModes.of(Map.of());

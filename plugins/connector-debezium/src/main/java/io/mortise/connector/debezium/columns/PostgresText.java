@@ -31,7 +31,7 @@ final class PostgresText {
         return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
     }
 
-    /** Returns a JSON number, or a JSON string for what is not finite. */
+    /** Returns a JSON number, or a JSON string for NaN and the infinities. */
     static String number(String text) {
         if (text.equals("-0")) {
             return "-0.0"; // JSON parsers read -0 as the integer 0.

@@ -24,8 +24,8 @@ import java.time.LocalDateTime;
 import java.util.Map;
 
 /**
- * Reads the dates with a zero part in a binary log, which Debezium cannot tell from NULL. A date in
- * the year 0 keeps its value, and one with a zero month or day becomes {@link Incomplete}.
+ * Reads binary log dates that have a zero part, which Debezium cannot distinguish from NULL. A date
+ * in the year 0 keeps its value, and one with a zero month or day becomes {@link Incomplete}.
  */
 final class ZeroDates {
     private static final int DATE_BYTES = 3;

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Kafka Connect's partitions and offsets, which are maps, as JSON. */
+/** Converts Kafka Connect's partition and offset maps to and from JSON. */
 public final class OffsetText {
     private static final ObjectMapper MAPPER =
             new ObjectMapper()
@@ -21,7 +21,7 @@ public final class OffsetText {
 
     private OffsetText() {}
 
-    /** The same text for equal maps. */
+    /** Returns a map as JSON. Keys are sorted, so equal maps produce the same text. */
     public static String of(Map<String, ?> map) {
         try {
             return MAPPER.writeValueAsString(map);
@@ -31,13 +31,15 @@ public final class OffsetText {
     }
 
     /**
-     * @throws IllegalArgumentException it is none
+     * Parses a partition or an offset.
+     *
+     * @throws IllegalArgumentException if the text cannot be parsed as a JSON object
      */
     public static Map<String, Object> parse(String text) {
         try {
             return MAPPER.readValue(text, MAP);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("not an offset of Debezium: " + text, e);
+            throw new IllegalArgumentException("invalid Debezium offset: " + text, e);
         }
     }
 }

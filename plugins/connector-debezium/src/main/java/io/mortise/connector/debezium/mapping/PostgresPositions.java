@@ -9,9 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Positions between rows that COPY writes together. They have one place in PostgreSQL's log, and
- * Debezium goes on behind all of them, whichever of them it brought last. So a position here is
- * Debezium's offset before such rows, with their place and the number of those that were brought.
+ * Tracks positions among the rows that one COPY writes together. These rows share one log sequence
+ * number (LSN), and Debezium resumes after all of them, regardless of which it emitted last. A
+ * position therefore consists of Debezium's offset before such rows, their LSN, and the number of
+ * them that were emitted.
  */
 public final class PostgresPositions {
     private static final String LSN = "lsn";
@@ -19,7 +20,7 @@ public final class PostgresPositions {
     private static final String BROUGHT = "brought";
     private static final String HEARTBEAT = "io.debezium.connector.common.Heartbeat";
 
-    /** Debezium's offset before the rows that have this place. */
+    /** Debezium's offset before the rows with the current LSN. */
     private @Nullable Map<String, ?> before;
 
     private @Nullable Object place;
@@ -29,7 +30,7 @@ public final class PostgresPositions {
     private @Nullable Object skippedPlace;
     private long toSkip;
 
-    /** Goes on from a position, or from nowhere. */
+    /** Resumes from a committed position, or starts without one if it is null. */
     public PostgresPositions(@Nullable Map<String, Object> position) {
         if (position != null) {
             last = forDebezium(position);
@@ -38,7 +39,7 @@ public final class PostgresPositions {
         }
     }
 
-    /** What Debezium itself understands of a position. */
+    /** Returns Debezium's own offset: the position without the fields that this class adds. */
     public static Map<String, Object> forDebezium(Map<String, Object> position) {
         var offset = new HashMap<>(position);
         offset.remove(BROUGHT_LSN);
@@ -46,10 +47,10 @@ public final class PostgresPositions {
         return offset;
     }
 
-    /** The position behind a record; null: it was brought before. */
+    /** Returns the position after a record, or null if it was emitted before the restart. */
     public @Nullable Map<String, ?> behind(SourceRecord record) {
         Map<String, ?> offset = record.sourceOffset();
-        // Copied rows have no place of their own: a copy that was interrupted begins again.
+        // Snapshot rows have no LSN of their own: an interrupted snapshot starts again.
         boolean copied =
                 offset.containsKey("snapshot")
                         || offset.containsKey("incremental_snapshot_primary_key");

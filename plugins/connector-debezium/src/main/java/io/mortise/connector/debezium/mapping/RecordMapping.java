@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Debezium's records to those of topics, as JSON. */
+/** Converts Debezium's records to the broker's source records, with JSON keys and values. */
 public final class RecordMapping {
     private static final JsonWriterSettings CANONICAL =
             JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
@@ -139,7 +139,10 @@ public final class RecordMapping {
                 && "t".equals(change.getString(Envelope.FieldName.OPERATION));
     }
 
-    /** Neither a truncation nor a message of the log, a heartbeat or a table's definition. */
+    /**
+     * Returns true for a change of a row, and false for a truncation, a logical message, a
+     * heartbeat or a schema change.
+     */
     private static boolean isRowChange(Struct change) {
         return Envelope.isEnvelopeSchema(change.schema())
                 && switch (change.getString(Envelope.FieldName.OPERATION)) {

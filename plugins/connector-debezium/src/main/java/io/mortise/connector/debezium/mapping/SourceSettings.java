@@ -24,12 +24,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Settings of Debezium's connectors, under its own names, and a few of this plugin's. */
+/** The connectors' settings: Debezium's under their original names, and this plugin's own. */
 public final class SourceSettings {
-    /** Values say their types, as Kafka Connect's JSON does. */
+    /** Whether keys and values include their schemas, as with Kafka Connect's JSON converter. */
     public static final String SCHEMAS = "schemas.enable";
 
-    /** A value is the row and not the change. */
+    /** Whether a record's value is the row instead of the change event. */
     public static final String UNWRAP = "unwrap";
 
     /** The key of a MongoDB document is an object with its {@code _id}. */
@@ -43,7 +43,9 @@ public final class SourceSettings {
     private static final String MYSQL_TLS = "database.ssl.mode";
     private static final String MONGODB_CAPTURE = "capture.mode";
 
-    /** Of Debezium, with defaults that suit records without types and a broker of one process. */
+    /**
+     * Overrides of Debezium's defaults that suit schemaless records and a single-process broker.
+     */
     private static final Map<String, String> OTHER_DEFAULTS =
             Map.of(
                     "plugin.name",
@@ -61,7 +63,10 @@ public final class SourceSettings {
                     "max.queue.size.in.bytes",
                     "67108864");
 
-    /** Done by the broker, or of no use here. */
+    /**
+     * Debezium's settings that are not offered, because the broker handles them or they do not
+     * apply.
+     */
     private static final Set<String> LEFT_OUT =
             Set.of(
                     "errors.max.retries",
@@ -78,7 +83,7 @@ public final class SourceSettings {
     private static Field.Set fields(Database database) {
         return switch (database) {
             case POSTGRESQL -> PostgresConnectorConfig.ALL_FIELDS;
-            // MySQL's own cannot be loaded without its driver, and are the same but for two.
+            // MySQL's fields cannot be loaded without its driver; only two differ from MariaDB's.
             case MYSQL, MARIADB -> MariaDbConnectorConfig.ALL_FIELDS;
             // Debezium reads these settings, but does not list them.
             case MONGODB ->
@@ -92,28 +97,28 @@ public final class SourceSettings {
         };
     }
 
-    /** In the order of a form: what everybody needs first. */
+    /** Returns the settings in the order for a form, with the most important first. */
     public static List<Setting> of(Database database) {
         List<Field> fields = new ArrayList<>();
         fields(database).forEach(fields::add);
         fields.sort(Comparator.comparing(Field::importance));
         List<Setting> settings = new ArrayList<>();
         settings.add(
-                Setting.text(PREFIX, "first part of all topics' names; the connector's if not said")
+                Setting.text(PREFIX, "prefix of all topic names; the connector's name by default")
                         .in("Records"));
         settings.add(
-                Setting.flag(UNWRAP, "values are rows; otherwise changes with before, after and op")
+                Setting.flag(UNWRAP, "write rows instead of change events (before, after, op)")
                         .orElse("false")
                         .in("Records"));
         settings.add(
-                Setting.flag(SCHEMAS, "keys and values say the types of their fields")
+                Setting.flag(SCHEMAS, "include the schema in each key and value")
                         .orElse("false")
                         .in("Records"));
         if (database == Database.MONGODB) {
             settings.add(
                     Setting.flag(
                                     UNWRAP_KEY,
-                                    "with unwrap: keys are {\"_id\": ...}, as sinks need them")
+                                    "with unwrap: write keys as {\"_id\": ...}, the form that sinks need")
                             .orElse("false")
                             .in("Records"));
         }
@@ -130,22 +135,21 @@ public final class SourceSettings {
         settings.add(
                 Setting.text(
                                 "column.mask.*",
-                                "hides columns: with.N.chars, hash.NAME.with.salt.SALT")
+                                "masks column values: with.N.chars, hash.NAME.with.salt.SALT")
                         .in("Filters"));
         settings.add(
-                Setting.text("column.truncate.*", "shortens columns: to.N.chars").in("Filters"));
+                Setting.text("column.truncate.*", "truncates column values: to.N.chars").in("Filters"));
         if (database != Database.MONGODB) {
             settings.add(
                     Setting.text(
                                     UNCONVERTIBLE,
-                                    "at a value that cannot be converted: stop, or write null with"
-                                            + " or without a warning")
+                                    "handling of a value that cannot be converted: stop (fail), or write null with (warn) or without (skip) a warning")
                             .oneOf("fail", "warn", "skip")
                             .orElse("fail")
                             .in("Advanced"));
-            settings.add(Setting.text("driver.*", "for the database's driver").in("Connection"));
+            settings.add(Setting.text("driver.*", "properties of the JDBC driver").in("Connection"));
             settings.add(
-                    Setting.text("snapshot.select.statement.overrides.*", "query of one table")
+                    Setting.text("snapshot.select.statement.overrides.*", "snapshot query for a table")
                             .in("Snapshot"));
         }
         return settings;
@@ -166,7 +170,7 @@ public final class SourceSettings {
         }
         String[] choices =
                 field.allowedValues().stream().map(String::valueOf).toArray(String[]::new);
-        // Debezium's own defaults are left to it: some differ from what its fields say.
+        // Debezium applies its own defaults, some of which differ from those its fields declare.
         String value = OTHER_DEFAULTS.get(name);
         if (name.equals(MYSQL_TLS) && database == Database.MYSQL) {
             choices =
@@ -201,7 +205,7 @@ public final class SourceSettings {
         };
     }
 
-    /** What Debezium says to them together. */
+    /** Validates the settings as a whole, including Debezium's own checks. */
     public static List<SettingFault> validate(Database database, Settings settings) {
         List<SettingFault> faults = new ArrayList<>();
         Map<String, String> together = forDebezium(database, "x", settings);
@@ -213,7 +217,7 @@ public final class SourceSettings {
             faults.add(
                     new SettingFault(
                             MONGODB_CAPTURE,
-                            "brings updates without their document, which unwrap would turn into"
+                            "delivers updates without their document, which unwrap would turn into"
                                     + " deletions: use change_streams_update_full"));
         }
         if (settings.flag(UNWRAP_KEY) && !settings.flag(UNWRAP)) {
@@ -228,17 +232,17 @@ public final class SourceSettings {
         return faults;
     }
 
-    /** What Debezium is given. */
+    /** Returns the configuration to pass to Debezium. */
     public static Map<String, String> forDebezium(
             Database database, String connector, Settings settings) {
         Map<String, String> all = new HashMap<>(settings.all());
         all.values().removeIf(String::isEmpty);
         all.putIfAbsent(PREFIX, connector);
         all.put("name", connector);
-        all.put("errors.max.retries", "0"); // the broker tries again, and its status tells of it
+        all.put("errors.max.retries", "0"); // the broker retries, and shows that in the status
         all.put("connector.class", database.connectorClass());
         if (settings.flag(UNWRAP)) {
-            all.put("tombstones.on.delete", "false"); // the deletion is one already
+            all.put("tombstones.on.delete", "false"); // an unwrapped deletion is a tombstone
         }
         if (database != Database.MONGODB) {
             all.putIfAbsent(SKIPPED, "none");
@@ -256,7 +260,10 @@ public final class SourceSettings {
         return all;
     }
 
-    /** Whether all that a connector brings comes once, whatever dies. */
+    /**
+     * Returns true if no snapshot is taken, so that every record is written exactly once even after
+     * a crash.
+     */
     public static boolean copiesNothing(Settings settings) {
         String mode = settings.text("snapshot.mode").toLowerCase(Locale.ROOT);
         return mode.equals("no_data");

@@ -33,7 +33,7 @@ final class BinlogListeners {
             throws ReflectiveOperationException {
         Object factory = factory(task);
         if (!(field(factory, "binaryLogClient") instanceof BinaryLogClient client)) {
-            throw new RetriableException("Debezium could not start; the broker's log says why");
+            throw new RetriableException("Debezium could not start; see the broker's log");
         }
         EventListener rows =
                 Class.forName(ExactRows.class.getName(), true, task.getClass().getClassLoader())

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Asks a database from which nothing comes whether it is there: to Debezium, a connection that
- * hangs looks like tables that nobody changes. The task's thread, with Debezium's loader as context
- * loader.
+ * Checks that an idle database is still reachable, because Debezium cannot distinguish a hung
+ * connection from tables without changes. Must be used on the task's thread, with Debezium's loader
+ * as the context class loader.
  */
 final class ConnectionCheck {
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -37,7 +37,7 @@ final class ConnectionCheck {
         heard();
     }
 
-    /** Connects once; what Debezium finds wrong then. */
+    /** Runs Debezium's validation, which connects to the database, and returns its errors. */
     static List<String> faults(
             Database database, ClassLoader loader, Map<String, String> settings) {
         return Drivers.connector(database, loader).validate(settings).configValues().stream()
@@ -46,22 +46,22 @@ final class ConnectionCheck {
                 .toList();
     }
 
-    /** Something came from the database. */
+    /** Records that the database has just responded. */
     void heard() {
         heardNanos = clock.nanoTime();
     }
 
-    /** Connects if nothing has come for a minute. */
+    /** Tests a new connection if the database has sent nothing for a minute. */
     void checkIfQuiet() throws IOException {
         if (clock.nanoTime() - heardNanos < QUIET_NANOS) {
             return;
         }
         List<String> faults = faults(database, loader, settings);
-        // Debezium also finds fault with settings that work.
+        // Debezium also reports errors for settings that work, so only connection errors count.
         if (faults.stream().anyMatch(UNREACHABLE.asPredicate())) {
             throw new IOException(
                     database.title()
-                            + " sends nothing and takes no new connection: "
+                            + " sends nothing and accepts no new connection: "
                             + String.join("; ", faults));
         }
         heard();

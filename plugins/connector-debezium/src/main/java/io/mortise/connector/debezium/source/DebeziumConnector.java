@@ -16,7 +16,7 @@ import io.mortise.spi.connector.TaskContext;
 import java.util.List;
 import java.util.Locale;
 
-/** The source for one kind of database. */
+/** The source connector for one kind of database. */
 public final class DebeziumConnector implements SourceConnector {
     private final Database database;
     private final Drivers drivers;
@@ -33,7 +33,7 @@ public final class DebeziumConnector implements SourceConnector {
 
     @Override
     public String description() {
-        return "rows of " + database.title() + " and every change to them, by Debezium";
+        return "rows of " + database.title() + " and every change to them, captured by Debezium";
     }
 
     @Override

@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Runs a task of Debezium's, which reads with threads of its own and keeps a bounded queue. */
+/** Runs a Debezium task, which reads on its own threads into a bounded queue. */
 final class DebeziumTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(DebeziumTask.class);
 
@@ -41,10 +41,10 @@ final class DebeziumTask implements SourceTask {
     private final TaskContext context;
     private final RecordMapping mapping;
 
-    /** What the broker has committed, by partition; Debezium asks for it now and then. */
+    /** The committed offsets by source partition, which Debezium reads periodically. */
     private final Map<String, Map<String, Object>> committed = new ConcurrentHashMap<>();
 
-    /** Null for other databases, whose offsets tell all rows apart. */
+    /** Null for databases other than PostgreSQL, whose offsets identify each row. */
     private @Nullable PostgresPositions postgres;
 
     private @Nullable PostgresGaps postgresGaps;
@@ -53,7 +53,7 @@ final class DebeziumTask implements SourceTask {
 
     private WholeChanges changes = new WholeChanges();
 
-    /** Of the schema history, while it is lent. */
+    /** The name of the schema history's journal in {@link Journals}, while it is registered. */
     private @Nullable String journal;
 
     private @Nullable ClassLoader loader;
@@ -286,7 +286,7 @@ final class DebeziumTask implements SourceTask {
         }
     }
 
-    /** What Debezium asks its host. */
+    /** The task context, through which Debezium reads its settings and committed offsets. */
     private final class Positions implements SourceTaskContext, OffsetStorageReader {
         private final Map<String, String> settings;
 
@@ -301,7 +301,7 @@ final class DebeziumTask implements SourceTask {
 
         @Override
         public PluginMetrics pluginMetrics() {
-            throw new UnsupportedOperationException("Debezium has metrics of its own");
+            throw new UnsupportedOperationException("plugin metrics are not supported");
         }
 
         @Override

@@ -18,7 +18,10 @@ import java.util.List;
 final class WholeChanges {
     private List<SourceRecord> held = List.of();
 
-    /** What may be committed now. A deletion at the end waits for the next poll. */
+    /**
+     * Returns the records that may be committed now. A deletion at the end is held until the next
+     * poll.
+     */
     List<SourceRecord> after(List<SourceRecord> polled) {
         List<SourceRecord> all = new ArrayList<>(held);
         all.addAll(polled);

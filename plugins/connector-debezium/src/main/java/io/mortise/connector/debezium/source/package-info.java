@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The running task: Debezium's records to those of topics. */
+/** Runs Debezium's tasks, and reports changes that the database's log does not contain. */
 @NullMarked
 package io.mortise.connector.debezium.source;
 

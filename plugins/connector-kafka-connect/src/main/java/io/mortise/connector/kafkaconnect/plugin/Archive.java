@@ -15,7 +15,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Takes the jars out of a plugin's archive: zip, tar.gz or tgz. Nothing else in it is needed. */
+/** Extracts the jars from a plugin's zip, tar.gz or tgz archive, and ignores all other files. */
 final class Archive {
     private static final int BLOCK = 512;
     private static final int NAME = 100;
@@ -42,7 +42,7 @@ final class Archive {
         return name.endsWith(".tar.gz") || name.endsWith(".tgz");
     }
 
-    /** Unpacks the jars of {@code file} side by side. */
+    /** Extracts the jars of {@code file} into one flat directory. */
     static void unpack(Path file, Path into) throws IOException {
         Files.createDirectories(into);
         var archive = new Archive(into);
@@ -54,7 +54,7 @@ final class Archive {
             }
         }
         if (archive.jars == 0) {
-            throw new IOException("it holds no jar");
+            throw new IOException("the archive contains no jar");
         }
     }
 
@@ -70,14 +70,17 @@ final class Archive {
         return name.toLowerCase(Locale.ROOT).endsWith(".jar");
     }
 
-    /** Only the last part of the name counts, so that no archive writes anywhere else. */
+    /**
+     * Returns the target path of an entry. Only the last part of its name is used, so that an
+     * archive cannot write outside the directory.
+     */
     private Path place(String name) {
         jars++;
         return into.resolve(
                 jars + "-" + name.substring(name.replace('\\', '/').lastIndexOf('/') + 1));
     }
 
-    /** POSIX.1-1988 (ustar), with the long names of GNU's and of POSIX.1-2001's tar. */
+    /** Reads a POSIX.1-1988 (ustar) archive, with the long names of GNU tar and POSIX.1-2001. */
     private void untar(InputStream in) throws IOException {
         String longName = "";
         byte[] header = in.readNBytes(BLOCK);
@@ -86,7 +89,7 @@ final class Archive {
             char type = (char) header[TYPE_AT];
             if (type == 'L' || type == 'x') {
                 if (size > LONGEST_NAME) {
-                    throw new IOException("a name in it has " + size + " bytes");
+                    throw new IOException("an entry name is too long: " + size + " bytes");
                 }
                 String text = new String(in.readNBytes((int) size), UTF_8);
                 longName = type == 'L' ? text.replace("\0", "") : pathOf(text, longName);
@@ -110,7 +113,7 @@ final class Archive {
             for (long left = size; left > 0; ) {
                 int read = in.readNBytes(part, 0, (int) Math.min(left, part.length));
                 if (read == 0) {
-                    throw new IOException("it ends in the middle");
+                    throw new IOException("the archive is truncated");
                 }
                 out.write(part, 0, read);
                 left -= read;
@@ -138,7 +141,7 @@ final class Archive {
         try {
             return Long.parseLong(text(header, SIZE_AT, SIZE).strip(), 8);
         } catch (NumberFormatException damaged) {
-            throw new IOException("it is no tar archive", damaged);
+            throw new IOException("the file is not a tar archive", damaged);
         }
     }
 

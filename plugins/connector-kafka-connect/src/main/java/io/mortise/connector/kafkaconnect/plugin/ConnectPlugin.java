@@ -19,13 +19,13 @@ import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 
 /**
- * One dropped-in plugin with classes of its own. Its classes go when it is retired and nobody uses
- * it any more. Any thread.
+ * A Kafka Connect plugin with its own class loader. The loader is closed once the plugin is retired
+ * and no longer in use. Thread-safe.
  */
 public final class ConnectPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectPlugin.class);
 
-    /** Where short names of what Kafka itself has are looked for. */
+    /** The packages in which the short names of Kafka's own classes are resolved. */
     private static final List<String> KAFKAS =
             List.of(
                     "org.apache.kafka.connect.json.",
@@ -49,7 +49,9 @@ public final class ConnectPlugin {
     }
 
     /**
-     * @param closed run when nobody needs its jars any more
+     * Loads a plugin from its jars.
+     *
+     * @param closed called when the jars are no longer needed
      */
     static ConnectPlugin open(String title, List<Path> jars, ClassLoader host, Runnable closed)
             throws IOException {
@@ -66,17 +68,20 @@ public final class ConnectPlugin {
         }
     }
 
-    /** Its file's or folder's name. */
+    /** Returns the name of the plugin's file or folder. */
     public String title() {
         return loader.getName();
     }
 
-    /** Its connectors, by name. */
+    /** Returns the plugin's connector classes, sorted by name. */
     public List<Class<? extends Connector>> connectors() {
         return connectors;
     }
 
-    /** Runs what calls its classes: with its loader as context loader, and these kept meanwhile. */
+    /**
+     * Runs {@code work} with the plugin's loader as the context class loader, and keeps the loader
+     * open meanwhile.
+     */
     public <T extends @Nullable Object> T call(Callable<T> work) throws Exception {
         Use use = use();
         Thread thread = Thread.currentThread();
@@ -90,11 +95,11 @@ public final class ConnectPlugin {
         }
     }
 
-    /** Keeps its classes until it is closed. */
+    /** Returns a reference that keeps the plugin's loader open until the reference is closed. */
     public Use use() {
         synchronized (this) {
             if (retired && users == 0) {
-                throw new IllegalStateException(title() + " was taken away");
+                throw new IllegalStateException(title() + " was removed or replaced");
             }
             users++;
             if (!driversKnown) {
@@ -105,7 +110,10 @@ public final class ConnectPlugin {
         return new Use(this);
     }
 
-    /** DriverManager looks for drivers once, and not here. */
+    /**
+     * Registers the plugin's JDBC drivers. DriverManager scans for drivers only once, and not in
+     * this loader.
+     */
     private void registerDrivers() {
         if (loader.findResource("META-INF/services/" + Driver.class.getName()) == null) {
             return;
@@ -119,7 +127,7 @@ public final class ConnectPlugin {
                     LOG.debug("{} has the driver {}", title(), drivers.next().getClass());
                 }
             } catch (ServiceConfigurationError | LinkageError broken) {
-                LOG.debug("A driver of {} does not load: {}", title(), broken.toString());
+                LOG.debug("Cannot load a JDBC driver of plugin {}: {}", title(), broken.toString());
             }
         }
     }
@@ -135,7 +143,7 @@ public final class ConnectPlugin {
         }
     }
 
-    /** It was taken away or replaced: ends as soon as nobody uses it. */
+    /** Marks the plugin as removed or replaced. It is closed as soon as it is no longer in use. */
     void retire() {
         boolean last;
         synchronized (this) {
@@ -152,15 +160,16 @@ public final class ConnectPlugin {
         try {
             loader.close();
         } catch (IOException failed) {
-            LOG.warn("A jar of {} did not close", title(), failed);
+            LOG.warn("Cannot close a jar of plugin {}", title(), failed);
         }
         closed.run();
     }
 
     /**
-     * A class as configurations name it: its own, or Kafka's, these also by their short names.
+     * Finds a class of the plugin or of Kafka by name. Kafka's classes may be given by their short
+     * names.
      *
-     * @return null if there is none such
+     * @return the class, or null if it is not found
      */
     public @Nullable Class<?> find(String name) {
         Class<?> found = load(name);
@@ -180,7 +189,7 @@ public final class ConnectPlugin {
         }
     }
 
-    /** Somebody who needs its classes. */
+    /** A reference that keeps the plugin's class loader open. */
     public static final class Use implements AutoCloseable {
         private @Nullable ConnectPlugin used;
 

@@ -90,7 +90,7 @@ final class ConnectorClasses {
             } catch (ClassNotFoundException | LinkageError broken) {
                 LOG.atLevel(name.matches(".*(Sink|Source)Connector") ? Level.WARN : Level.DEBUG)
                         .log(
-                                "{} of {} does not load: {}",
+                                "Cannot load class {} of plugin {}: {}",
                                 name,
                                 loader.getName(),
                                 broken.toString());

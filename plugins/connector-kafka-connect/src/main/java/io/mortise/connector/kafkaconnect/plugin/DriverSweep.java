@@ -7,8 +7,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 
 /**
- * Deregisters the JDBC drivers of its own loader. DriverManager lets nobody else do it, so each
- * plugin's loader defines this class anew.
+ * Deregisters the JDBC drivers of this class's loader. DriverManager allows this only to a caller
+ * that can load the driver, so each plugin's loader defines its own copy of this class.
  */
 public final class DriverSweep implements Runnable {
     @Override

@@ -15,7 +15,10 @@ import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
-/** Takes out of the JVM what would keep a plugin's classes: drivers, beans, caches, threads. */
+/**
+ * Removes the references that would keep a plugin's class loader alive: JDBC drivers, MBeans,
+ * caches and threads.
+ */
 final class LoaderTraces {
     private static final Logger LOG = LoggerFactory.getLogger(LoaderTraces.class);
     private static final int LOOKS = 300;
@@ -44,19 +47,19 @@ final class LoaderTraces {
         }
     }
 
-    /** MySQL's driver has a thread that only the driver itself can end. */
+    /** Stops the cleanup thread of MySQL's driver, which only the driver itself can stop. */
     private static void endCleaner(PluginLoader loader) {
         Class<?> cleaner = loader.loaded(MYSQL_CLEANER);
         if (cleaner != null) {
             try {
                 cleaner.getMethod("uncheckedShutdown").invoke(null);
             } catch (ReflectiveOperationException changed) {
-                LOG.warn("{} does not end", cleaner.getName(), changed);
+                LOG.warn("Cannot stop the thread of {}", cleaner.getName(), changed);
             }
         }
     }
 
-    /** MongoDB's driver has one, too, and no public way to end it. */
+    /** Stops the buffer pruning thread of MongoDB's driver, which has no public API for that. */
     private static void endPruner(PluginLoader loader) {
         Class<?> pool = loader.loaded("com.mongodb.internal.connection.PowerOfTwoBufferPool");
         if (pool != null) {
@@ -65,7 +68,7 @@ final class LoaderTraces {
                 end.setAccessible(true);
                 end.invoke(pool.getField("DEFAULT").get(null));
             } catch (ReflectiveOperationException changed) {
-                LOG.warn("{} does not end", pool.getName(), changed);
+                LOG.warn("Cannot stop the thread of {}", pool.getName(), changed);
             }
         }
     }
@@ -78,12 +81,15 @@ final class LoaderTraces {
                     beans.unregisterMBean(name);
                 }
             } catch (JMException gone) {
-                LOG.debug("Bean {} is gone by itself", name, gone);
+                LOG.debug("Cannot unregister MBean {}; it may already be unregistered", name, gone);
             }
         }
     }
 
-    /** They may still be ending; those that stay are told to, and lose their hold on the loader. */
+    /**
+     * Waits up to three seconds for the plugin's threads to end, then interrupts the remaining ones
+     * and clears their context class loader.
+     */
     private static void endThreads(PluginLoader loader) {
         for (int i = 0; i < LOOKS && threadsOf(loader).length > 0; i++) {
             try {
@@ -94,7 +100,7 @@ final class LoaderTraces {
             }
         }
         for (Thread left : threadsOf(loader)) {
-            LOG.warn("Thread '{}' of {} did not end by itself", left.getName(), loader.getName());
+            LOG.warn("Interrupting leftover thread '{}' of {}", left.getName(), loader.getName());
             left.interrupt();
             left.setContextClassLoader(null);
         }

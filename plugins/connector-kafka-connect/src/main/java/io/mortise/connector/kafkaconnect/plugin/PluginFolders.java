@@ -27,8 +27,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folders below which plugins are dropped in, each as a folder of jars, an archive of them, or
- * a single jar. Looked at whenever somebody asks, so that nothing needs a restart. Any thread.
+ * The folders that contain Kafka Connect plugins, each of which is a folder of jars, an archive of
+ * jars or a single jar. The folders are scanned whenever the connectors are listed, so changes need
+ * no restart. Thread-safe.
  */
 public final class PluginFolders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginFolders.class);
@@ -42,16 +43,16 @@ public final class PluginFolders implements AutoCloseable {
     private long copies;
 
     /**
-     * What lies at one place.
+     * The result of loading one entry of a plugin folder.
      *
-     * @param mark changes with its files
-     * @param plugin null if it is none, which has been told
+     * @param mark a fingerprint that changes when the entry's files change
+     * @param plugin null if the entry is not a valid plugin, which has already been logged
      */
     private record Place(String mark, @Nullable ConnectPlugin plugin) {}
 
-    /** A connector's class, with the plugin that has it. */
+    /** A connector class and the plugin that contains it. */
     public record Found(ConnectPlugin plugin, Class<? extends Connector> type) {
-        /** As the connector says it; empty if it does not. */
+        /** Returns the version that the connector reports, or an empty string if there is none. */
         public String version() {
             try {
                 return plugin.call(
@@ -61,7 +62,7 @@ public final class PluginFolders implements AutoCloseable {
             }
         }
 
-        /** The numbers in its version: 3.10 is later than 3.9. */
+        /** Returns the numeric parts of the version, so that 3.10 compares as later than 3.9. */
         private BigInteger[] numbers() {
             return NUMBER.matcher(version())
                     .results()
@@ -71,9 +72,11 @@ public final class PluginFolders implements AutoCloseable {
     }
 
     /**
-     * @param unpacked where the jars of plugins are copied to; what earlier processes left there is
-     *     deleted
-     * @param host what plugins share
+     * Creates an instance for the given folders.
+     *
+     * @param unpacked the directory into which the plugins' jars are copied; files that earlier
+     *     processes left there are deleted
+     * @param host the loader of the classes that all plugins share
      */
     public PluginFolders(List<Path> folders, Path unpacked, ClassLoader host) throws IOException {
         this.folders = List.copyOf(folders);
@@ -81,7 +84,10 @@ public final class PluginFolders implements AutoCloseable {
         this.host = host;
     }
 
-    /** While the host is upgraded, its old and its new version run side by side. */
+    /**
+     * Creates a directory for this instance, because the old and the new version of the host run
+     * side by side during an upgrade. Deletes the directories of earlier processes.
+     */
     private static Path ownFolder(Path shared) throws IOException {
         String process = ManagementFactory.getRuntimeMXBean().getStartTime() + "-";
         for (Path left : below(Files.createDirectories(shared))) {
@@ -92,7 +98,7 @@ public final class PluginFolders implements AutoCloseable {
         return Files.createTempDirectory(shared, process);
     }
 
-    /** All connectors that there are now; of two with the same class, the later version. */
+    /** Scans the folders and returns the latest version of each connector class. */
     public synchronized List<Found> connectors() {
         look();
         Map<String, Found> found = new LinkedHashMap<>();
@@ -108,7 +114,7 @@ public final class PluginFolders implements AutoCloseable {
         return Arrays.compare(one.numbers(), other.numbers()) < 0 ? other : one;
     }
 
-    /** All versions of a connector's class, as they were at the last look. */
+    /** Returns all versions of a connector class as of the last scan. */
     public List<Found> versions(String name) {
         return plugins().stream()
                 .flatMap(
@@ -117,7 +123,7 @@ public final class PluginFolders implements AutoCloseable {
                 .toList();
     }
 
-    /** All plugins as they were at the last look. */
+    /** Returns all plugins as of the last scan. */
     public synchronized List<ConnectPlugin> plugins() {
         return places.values().stream()
                 .map(Place::plugin)
@@ -159,12 +165,12 @@ public final class PluginFolders implements AutoCloseable {
         try {
             String mark = mark(file);
             if (known == null || !known.mark.equals(mark)) {
-                places.put(file, new Place(mark, null)); // told once, if it fails
+                places.put(file, new Place(mark, null)); // so that a failure is logged once
                 retire(known);
                 places.put(file, new Place(mark, open(file)));
             }
         } catch (IOException | RuntimeException | LinkageError broken) {
-            LOG.warn("{} is no plugin for Kafka Connect: {}", file, broken.toString());
+            LOG.warn("{} is not a valid Kafka Connect plugin and is ignored: {}", file, broken.toString());
         }
     }
 
@@ -174,7 +180,10 @@ public final class PluginFolders implements AutoCloseable {
         }
     }
 
-    /** From copies: a jar that is written over in place would break connectors that run. */
+    /**
+     * Loads a plugin from copies of its jars, because overwriting a jar in place would break
+     * running connectors.
+     */
     private ConnectPlugin open(Path file) throws IOException {
         Path copy = unpacked.resolve(Long.toString(copies++));
         try {
@@ -197,7 +206,7 @@ public final class PluginFolders implements AutoCloseable {
         }
         List<Path> jars = jars(file);
         if (jars.isEmpty()) {
-            throw new IOException("it holds no jar");
+            throw new IOException("no jar was found");
         }
         for (Path jar : jars) {
             Path copy = into.resolve(file.getFileName()).resolve(file.relativize(jar));
@@ -210,7 +219,7 @@ public final class PluginFolders implements AutoCloseable {
         try {
             delete(copy);
         } catch (IOException failed) {
-            LOG.warn("{} stays until the next start: {}", copy, failed.toString());
+            LOG.warn("Cannot delete {}; retrying at the next start: {}", copy, failed.toString());
         }
     }
 
@@ -251,7 +260,7 @@ public final class PluginFolders implements AutoCloseable {
         }
     }
 
-    /** Lets go of all plugins. */
+    /** Retires all plugins and deletes the copies of their jars. */
     @Override
     public synchronized void close() throws IOException {
         places.values().forEach(PluginFolders::retire);

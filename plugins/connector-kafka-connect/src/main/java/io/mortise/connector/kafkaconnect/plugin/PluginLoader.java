@@ -15,9 +15,9 @@ import java.util.Enumeration;
 import java.util.List;
 
 /**
- * Classes of one dropped-in plugin: its own first, but for those that Kafka's worker shares with
- * all (the API and slf4j); then the JDK's; then the host's, as plugins for Kafka Connect leave out
- * what a worker has.
+ * The class loader of one Kafka Connect plugin. It searches the plugin's jars first, except for the
+ * classes that Kafka's worker shares with all plugins (the API and slf4j). It then searches the
+ * JDK, and finally the host, because plugins omit the libraries that a worker provides.
  */
 final class PluginLoader extends URLClassLoader {
     static {
@@ -42,7 +42,7 @@ final class PluginLoader extends URLClassLoader {
                     found = sharedOrNull(name);
                 }
                 if (found == null) {
-                    // Worth another look for what a worker has and this host has not.
+                    // The plugin may contain a class that a worker shares but this host lacks.
                     found = own ? null : ownOrNull(name);
                 }
                 if (found == null) {
@@ -90,12 +90,12 @@ final class PluginLoader extends URLClassLoader {
         return found.isEmpty() ? host.getResources(name) : Collections.enumeration(found);
     }
 
-    /** A class if it is loaded already. */
+    /** Returns the class if this loader has already loaded it, otherwise null. */
     @Nullable Class<?> loaded(String name) {
         return findLoadedClass(name);
     }
 
-    /** Defines one of the host's classes anew, so that it counts as one of this loader's. */
+    /** Defines a copy of one of the host's classes in this loader. */
     Class<?> adopt(Class<?> hosts) throws IOException {
         String name = hosts.getName();
         synchronized (getClassLoadingLock(name)) {
@@ -106,7 +106,7 @@ final class PluginLoader extends URLClassLoader {
             String file = hosts.getSimpleName() + ".class";
             try (InputStream in = hosts.getResourceAsStream(file)) {
                 if (in == null) {
-                    throw new IOException("the class file of " + name + " is absent");
+                    throw new IOException("the class file of " + name + " is missing");
                 }
                 byte[] bytes = in.readAllBytes();
                 return defineClass(name, bytes, 0, bytes.length);

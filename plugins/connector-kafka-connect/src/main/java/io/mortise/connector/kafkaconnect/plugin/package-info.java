@@ -1,9 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Kafka Connect's plugins as users drop them in: found, loaded apart from each other, and let go
- * without a trace.
- */
+/** Finds Kafka Connect plugins, loads each in its own class loader, and unloads them. */
 @NullMarked
 package io.mortise.connector.kafkaconnect.plugin;
 

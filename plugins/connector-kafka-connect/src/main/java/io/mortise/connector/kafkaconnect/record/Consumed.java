@@ -10,7 +10,10 @@ import org.apache.kafka.common.record.TimestampType;
 
 import java.util.Optional;
 
-/** A record of the broker's as Kafka's consumer would give it; a dead letter as it was once. */
+/**
+ * A sink record of the broker as a Kafka consumer record. A replayed dead letter has its original
+ * topic.
+ */
 public final class Consumed extends ConsumerRecord<byte[], byte[]> {
     private final SinkRecord source;
 
@@ -40,7 +43,7 @@ public final class Consumed extends ConsumerRecord<byte[], byte[]> {
         return headers;
     }
 
-    /** The broker's. */
+    /** Returns the broker's record that this one was created from. */
     public SinkRecord source() {
         return source;
     }

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The converters of key, value and headers that a connector's configuration names. */
+/** The key, value and header converters of a connector. */
 public final class Converters {
     private static final String KEY = "key.converter";
     private static final String VALUE = "value.converter";
@@ -46,7 +46,9 @@ public final class Converters {
     }
 
     /**
-     * @throws ConfigException a class is absent, or refuses its settings
+     * Creates and configures the converters.
+     *
+     * @throws ConfigException if a class is missing or rejects its settings
      */
     public static Converters of(Parts parts) {
         return new Converters(
@@ -75,7 +77,7 @@ public final class Converters {
         return converter;
     }
 
-    /** Out of a topic. */
+    /** Converts a record that was read from a topic. */
     public SinkRecord toConnect(Consumed record) {
         String topic = record.topic();
         SchemaAndValue keyData = key.toConnectData(topic, record.headers(), record.key());
@@ -98,15 +100,15 @@ public final class Converters {
     }
 
     /**
-     * For a topic.
+     * Converts a record for writing to a topic.
      *
-     * @param position committed with it
+     * @param position the source position to commit with the record
      */
     public io.mortise.spi.connector.SourceRecord fromConnect(
             SourceRecord record, io.mortise.spi.connector.@Nullable SourcePosition position) {
         String topic = record.topic();
         if (topic == null) {
-            throw new DataException("the connector names no topic for a record");
+            throw new DataException("the connector produced a record without a topic");
         }
         var converted = new RecordHeaders();
         for (var each : record.headers()) {
@@ -130,7 +132,7 @@ public final class Converters {
                 position);
     }
 
-    /** Makes and configures the one that {@code setting} names, to see whether that works. */
+    /** Validates the converter that {@code setting} names by creating and configuring it. */
     public static void check(Parts parts, String setting) {
         if (setting.equals(HEADER)) {
             header(parts);

@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes what a configuration names by its class (converters, transforms, predicates) out of the
- * connector's own plugin, or else of another one, which keeps its classes until this is closed.
+ * Creates the parts of a connector: its converters, transforms and predicates. A class is looked up
+ * in the connector's own plugin and then in the others. Another plugin that supplies a class stays
+ * loaded until this object is closed.
  */
 public final class Parts implements AutoCloseable {
     private final ConnectPlugin own;
@@ -35,7 +36,9 @@ public final class Parts implements AutoCloseable {
     private final List<AutoCloseable> made = new ArrayList<>();
 
     /**
-     * @param config the connector's
+     * Creates a factory for the parts of one connector.
+     *
+     * @param config the connector's configuration
      */
     public Parts(ConnectPlugin own, PluginFolders others, Map<String, String> config) {
         this.own = own;
@@ -48,7 +51,7 @@ public final class Parts implements AutoCloseable {
         return config;
     }
 
-    /** What the configuration says of one part: all that begins with its name and a dot. */
+    /** Returns the settings that begin with a part's name and a dot, without that prefix. */
     Map<String, Object> below(String name) {
         Map<String, Object> below = new HashMap<>();
         config.forEach(
@@ -60,25 +63,25 @@ public final class Parts implements AutoCloseable {
         return below;
     }
 
-    /** What connector, tasks and parts measure. */
+    /** Returns the metrics for the connector, its tasks and its parts. */
     public PluginMetrics metrics() {
         return new PluginMetricsImpl(metrics, Map.of());
     }
 
     /**
-     * An instance of the class that {@code setting} names, which is closed with this.
+     * Creates an instance of the class that {@code setting} names. It is closed with this object.
      *
-     * @throws ConfigException there is none such, or it is something else
+     * @throws ConfigException if the class is missing, has the wrong type or cannot be instantiated
      */
     <T extends AutoCloseable> T make(String setting, Class<T> kind) {
         String name = config.getOrDefault(setting, "").strip();
         Class<?> found = find(name);
         if (found == null) {
             throw new ConfigException(
-                    setting, name, "no plugin below plugin.path has this class; drop it in there");
+                    setting, name, "no plugin below plugin.path has this class; install one there");
         }
         if (!kind.isAssignableFrom(found)) {
-            throw new ConfigException(setting, name, "it is no " + kind.getSimpleName());
+            throw new ConfigException(setting, name, "it is not a " + kind.getSimpleName());
         }
         ClassLoader loader = own.find(name) == null ? found.getClassLoader() : null;
         try (LoaderSwap _ = swap(loader)) {
@@ -88,17 +91,20 @@ public final class Parts implements AutoCloseable {
             }
             return keep(loader == null ? part : inLoader(loader, kind, part));
         } catch (ReflectiveOperationException | LinkageError broken) {
-            throw new ConfigException(setting, name, "it cannot be made: " + broken);
+            throw new ConfigException(setting, name, "it cannot be instantiated: " + broken);
         }
     }
 
-    /** Has a part closed with this. */
+    /** Registers a part to be closed with this object. */
     <T extends AutoCloseable> T keep(T part) {
         made.add(part);
         return part;
     }
 
-    /** A part of another plugin looks for its own classes through the context loader. */
+    /**
+     * Wraps a part from another plugin so that each call runs with that plugin's loader as the
+     * context class loader, through which the part finds its classes.
+     */
     private static <T> T inLoader(ClassLoader loader, Class<T> kind, T part) {
         InvocationHandler calls =
                 (_, method, arguments) -> {
@@ -112,7 +118,7 @@ public final class Parts implements AutoCloseable {
                 Proxy.newProxyInstance(kind.getClassLoader(), new Class<?>[] {kind}, calls));
     }
 
-    /** Puts the earlier context loader back. */
+    /** Restores the previous context class loader when it is closed. */
     private interface LoaderSwap extends AutoCloseable {
         @Override
         void close();

@@ -21,9 +21,10 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a connector has that names no converter. To topics: texts and bytes as they are, all else as
- * plain JSON. From topics: JSON, with its schema if it brings one ({@code schema} and {@code
- * payload}), texts where there is no JSON, and bytes where there is no UTF-8.
+ * The default converter. It writes strings and bytes unchanged, and all other data as JSON without
+ * a schema. It reads JSON, with its schema if there is an envelope ({@code schema} and
+ * {@code payload}). Data that is not JSON is read as a string, or as bytes if it is not valid
+ * UTF-8.
  */
 final class PlainConverter implements Converter {
     private final ObjectMapper mapper =
@@ -72,7 +73,7 @@ final class PlainConverter implements Converter {
             return SchemaAndValue.NULL;
         }
         JsonNode json = json(value);
-        // A key such as 0815 is a name and no number.
+        // A key such as 0815 is an identifier, not a number.
         if (json == null || (key && !json.isContainerNode())) {
             return textOrBytes(value);
         }

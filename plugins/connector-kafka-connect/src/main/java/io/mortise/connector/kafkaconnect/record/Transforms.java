@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The transforms of a connector, in order, each where its predicate lets it.
+ * The chain of a connector's transforms. Each is applied in order, if its predicate allows it.
  *
- * @param <R> of a sink or of a source
+ * @param <R> the type of sink or source record
  */
 public final class Transforms<R extends ConnectRecord<R>> {
     private final List<Step<R>> steps;
@@ -30,9 +30,11 @@ public final class Transforms<R extends ConnectRecord<R>> {
     }
 
     /**
-     * @throws ConfigException a class or predicate is absent, or refuses its settings
+     * Creates and configures the transforms and predicates.
+     *
+     * @throws ConfigException if a class or predicate is missing, or rejects its settings
      */
-    @SuppressWarnings("unchecked") // what a configuration names is made for any record
+    @SuppressWarnings("unchecked") // configured classes are generic in the record type
     public static <R extends ConnectRecord<R>> Transforms<R> of(Parts parts) {
         Map<String, Predicate<R>> predicates = new HashMap<>();
         for (String name : names(parts, "predicates")) {
@@ -49,7 +51,7 @@ public final class Transforms<R extends ConnectRecord<R>> {
             Object negate = settings.remove("negate");
             if (predicate != null && !predicates.containsKey(predicate.toString())) {
                 throw new ConfigException(
-                        prefix + ".predicate", predicate, "predicates does not name it");
+                        prefix + ".predicate", predicate, "it is not listed in predicates");
             }
             settings.putIfAbsent(Converters.REPLACE_NULL, "false");
             made.configure(settings);
@@ -71,7 +73,9 @@ public final class Transforms<R extends ConnectRecord<R>> {
     }
 
     /**
-     * @return null if a transform drops the record
+     * Applies the transforms to a record.
+     *
+     * @return the transformed record, or null if a transform drops it
      */
     public @Nullable R apply(R record) {
         R now = record;

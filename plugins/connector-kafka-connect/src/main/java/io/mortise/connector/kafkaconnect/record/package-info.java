@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Records between the broker's bytes and Kafka Connect's data: converters, then transforms. */
+/** Converts records between the broker's bytes and Kafka Connect's data, and transforms them. */
 @NullMarked
 package io.mortise.connector.kafkaconnect.record;
 

@@ -18,9 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a tool is told.
+ * A response of the REST API.
  *
- * @param body as Jackson writes it; null: nothing
+ * @param body the object to serialize as JSON, or null for an empty body
  */
 record Answer(int status, @Nullable Object body) {
     static final ObjectMapper MAPPER = new ObjectMapper();
@@ -33,7 +33,7 @@ record Answer(int status, @Nullable Object body) {
         return new Answer(204, null);
     }
 
-    /** As Kafka Connect writes errors. */
+    /** Creates an error response in Kafka Connect's format. */
     static Answer error(int status, String message) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("error_code", status);

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds who answers a request. */
+/** Routes each REST request to its handler. */
 final class Api {
     private final String clusterId;
     private final ConnectorAnswers connectors = new ConnectorAnswers();
@@ -20,7 +20,9 @@ final class Api {
     }
 
     /**
-     * @throws RefusedRequest it is not to be answered
+     * Handles a request and returns its response.
+     *
+     * @throws RefusedRequest if the request is rejected
      */
     Answer answer(Call call) {
         List<String> path = call.path();
@@ -36,8 +38,8 @@ final class Api {
             case "admin" ->
                     throw new RefusedRequest(
                             501,
-                            "log levels are the broker's, for all that it logs: set them in its own"
-                                    + " configuration");
+                            "log levels cannot be changed through this API: set them"
+                                    + " in the broker's configuration");
             default -> unknown(call);
         };
     }
@@ -51,7 +53,7 @@ final class Api {
                 404, "there is no " + call.method() + " " + call.uri().path() + " here");
     }
 
-    /** The version is that of Kafka Connect whose API this is. */
+    /** Returns the server information, with the Kafka Connect version whose API is implemented. */
     private Answer about() {
         Map<String, Object> about = new LinkedHashMap<>();
         about.put("version", AppInfoParser.getVersion());

@@ -16,18 +16,23 @@ import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The broker's administration, asked by somebody for one request of a tool. Blocks. */
+/**
+ * A blocking client of the broker's administration API, which acts as the caller of one REST
+ * request.
+ */
 record BrokerRequests(Administration administration, Caller caller, Map<String, JsonNode> kept) {
     BrokerRequests(Administration administration, Caller caller) {
         this(administration, caller, new HashMap<>());
     }
 
-    /** For what is costly to find out and is not changed by the request. */
+    /**
+     * Sends a GET and caches its result, for expensive data that the REST request does not change.
+     */
     JsonNode getOnce(String path) {
         return kept.computeIfAbsent(path, this::get);
     }
 
-    /** Below what path a name lies. */
+    /** Returns the URL-encoded path of a named resource in a collection. */
     static String at(String collection, String name) {
         return "/" + collection + "/" + URLEncoder.encode(name, UTF_8).replace("+", "%20");
     }
@@ -66,7 +71,7 @@ record BrokerRequests(Administration administration, Caller caller, Map<String, 
         }
     }
 
-    /** What a tool is told in place of an answer. */
+    /** Rejects a REST request with an HTTP status and a message. */
     static final class RefusedRequest extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

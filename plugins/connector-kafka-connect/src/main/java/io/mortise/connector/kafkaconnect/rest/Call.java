@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * One request of a tool.
+ * A request to the REST API.
  *
- * @param broker asked as whoever sent it
+ * @param broker the administration client, which acts as the request's sender
  */
-@SuppressWarnings("ArrayRecordComponent") // handed through, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 record Call(String method, QueryStringDecoder uri, byte[] body, BrokerRequests broker) {
-    /** The path's parts, decoded. */
+    /** Returns the decoded segments of the path. */
     List<String> path() {
         return Arrays.stream(uri.rawPath().split("/", -1))
                 .filter(part -> !part.isEmpty())
@@ -39,7 +39,9 @@ record Call(String method, QueryStringDecoder uri, byte[] body, BrokerRequests b
     }
 
     /**
-     * @throws RefusedRequest it is no JSON object
+     * Parses the body as a JSON object.
+     *
+     * @throws RefusedRequest if the body is not a JSON object
      */
     JsonNode object() {
         try {
@@ -53,19 +55,22 @@ record Call(String method, QueryStringDecoder uri, byte[] body, BrokerRequests b
                     noJson instanceof JsonProcessingException wrong && wrong.getLocation() != null
                             ? ", at " + wrong.getLocation().offsetDescription()
                             : "";
-            throw new RefusedRequest(400, "the body is no JSON" + where);
+            throw new RefusedRequest(400, "the body is not valid JSON" + where);
         }
-        throw new RefusedRequest(400, "the body is to be a JSON object");
+        throw new RefusedRequest(400, "the body must be a JSON object");
     }
 
-    /** An object whose values are texts; null where one is to go. */
+    /** Returns the members of a JSON object as strings. A null value marks a setting to remove. */
     static Map<String, String> texts(JsonNode object) {
         Map<String, String> texts = new TreeMap<>();
         object.properties().forEach(entry -> texts.put(entry.getKey(), text(entry.getValue())));
         return texts;
     }
 
-    /** A list of plain values is what Kafka Connect writes with commas. */
+    /**
+     * Returns a value as a string. An array of scalars becomes a comma-separated list, as in Kafka
+     * Connect.
+     */
     private static @Nullable String text(JsonNode value) {
         if (value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode)) {
             return value.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
@@ -73,7 +78,7 @@ record Call(String method, QueryStringDecoder uri, byte[] body, BrokerRequests b
         return value.isContainerNode() ? value.toString() : value.asText(null);
     }
 
-    /** A whole configuration, in which null is the same as absent. */
+    /** Returns a complete configuration, without the settings whose value is null. */
     static Map<String, String> config(JsonNode object) {
         Map<String, String> config = texts(object);
         config.values().removeIf(Objects::isNull);

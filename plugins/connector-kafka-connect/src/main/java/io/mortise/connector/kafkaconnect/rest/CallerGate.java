@@ -26,9 +26,10 @@ import java.util.Base64;
 import java.util.Objects;
 
 /**
- * Finds out who asks as soon as a request's head is there, before any of its body is kept: a user
- * of the broker, or the bearer of the admin token. Tools that know names and passwords alone send
- * the token as the password of {@code token}. Reading stops while somebody is judged.
+ * Authenticates a request as soon as its headers arrive, before any of its body is buffered. The
+ * caller is a user of the broker or presents the admin token. Tools that support only Basic
+ * authentication send the token as the password of the user {@code token}. Reading is paused during
+ * authentication.
  */
 final class CallerGate extends ChannelInboundHandlerAdapter {
     private static final String BEARER = "Bearer ";
@@ -47,9 +48,9 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         this.connection = connection;
     }
 
-    /** Who sent the request that was let through last. */
+    /** Returns the caller of the most recently authenticated request. */
     Caller caller() {
-        return Objects.requireNonNull(caller, "nobody was let through");
+        return Objects.requireNonNull(caller, "no request has been authenticated");
     }
 
     @Override

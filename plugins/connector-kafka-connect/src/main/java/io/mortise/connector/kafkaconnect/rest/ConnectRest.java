@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
-/** Entry of the plugin for tools: opens the listener {@code kafka-connect}. */
+/** Entry point of the REST API, which opens the listener {@code kafka-connect}. */
 public final class ConnectRest implements AdminProvider {
     private static final int DEFAULT_PORT = 8083;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
@@ -40,13 +40,13 @@ public final class ConnectRest implements AdminProvider {
         var gate =
                 new CallerGate(context.administration(), context.broker().security(), connection);
         pipeline.addLast(new HttpServerCodec());
-        pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
+        pipeline.addLast(new FlowControlHandler()); // one read may contain several requests
         pipeline.addLast(gate);
         pipeline.addLast(new HttpObjectAggregator(MAX_BODY_BYTES));
         pipeline.addLast(new RequestHandler(context, api, gate::caller));
     }
 
-    /** What runs between start and stop. */
+    /** The running REST API, which closes its connections when it is drained or closed. */
     private record Running(ChannelGroup connections) implements Protocol {
         @Override
         public boolean ready() {

@@ -19,12 +19,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What is below {@code /connectors}. */
+/** Handles the requests below {@code /connectors}. */
 final class ConnectorAnswers {
     private static final String CONNECTORS = "connectors";
     private static final String WORKER = "mortise";
 
-    /** Paused ones that a tool wanted stopped, and waits for them to be called so. */
+    /**
+     * The paused connectors that a client asked to stop. They are reported as STOPPED, because
+     * clients wait for that state.
+     */
     private final Set<String> stopped = ConcurrentHashMap.newKeySet();
 
     private static String at(String name) {
@@ -32,13 +35,15 @@ final class ConnectorAnswers {
     }
 
     /**
-     * @throws RefusedRequest there is none of that name
+     * Returns the definition of a hosted connector.
+     *
+     * @throws RefusedRequest if there is no hosted connector with this name
      */
     Defined definition(Call call, String name) {
         var defined = new Defined(call.broker().get(at(name)));
         if (!defined.ours()) {
             throw new RefusedRequest(
-                    404, "connector " + name + " is none of Kafka Connect's: use the broker's API");
+                    404, "connector " + name + " is not a Kafka Connect connector: use the broker's API");
         }
         return defined;
     }
@@ -98,10 +103,10 @@ final class ConnectorAnswers {
         String state = body.path("initial_state").asText("RUNNING").toUpperCase(Locale.ROOT);
         if (!Set.of("RUNNING", "PAUSED", "STOPPED").contains(state)) {
             throw new RefusedRequest(
-                    400, "initial_state is RUNNING, PAUSED or STOPPED, not " + state);
+                    400, "initial_state must be RUNNING, PAUSED or STOPPED, not " + state);
         }
         if (!body.path("config").isObject()) {
-            throw new RefusedRequest(400, "the body is to be {\"name\": ..., \"config\": {...}}");
+            throw new RefusedRequest(400, "the body must be {\"name\": ..., \"config\": {...}}");
         }
         Map<String, String> config = Call.config(body.path("config"));
         return create(
@@ -116,7 +121,9 @@ final class ConnectorAnswers {
         return new Answer(201, info(call, name));
     }
 
-    /** The whole configuration; what it lacks is gone. */
+    /**
+     * Replaces a connector's whole configuration, or creates the connector if it does not exist.
+     */
     Answer configure(Call call, String name) {
         Map<String, String> config = Call.config(call.object());
         Defined before;
@@ -131,7 +138,7 @@ final class ConnectorAnswers {
         return change(call, before, config);
     }
 
-    /** Parts of it; null takes one away. */
+    /** Changes individual settings. A null value removes a setting. */
     Answer adjust(Call call, String name) {
         Defined before = definition(call, name);
         Map<String, String> config = new HashMap<>(before.config());
@@ -192,7 +199,7 @@ final class ConnectorAnswers {
         return status;
     }
 
-    /** In Kafka Connect's words, of which tools know these alone. */
+    /** Returns the status with Kafka Connect's state names, the only ones that its tools know. */
     private Map<String, Object> state(Defined defined, JsonNode status) {
         String state = status.path("state").asText();
         Map<String, Object> shown = new LinkedHashMap<>();
@@ -236,7 +243,7 @@ final class ConnectorAnswers {
         throw new RefusedRequest(404, "connector " + name + " has no task " + index);
     }
 
-    /** Those that are listed or read now; no history is kept. */
+    /** Returns the topics that the connector lists or currently reads. No history is kept. */
     Answer topics(Call call, String name) {
         Defined defined = definition(call, name);
         Set<String> topics = new TreeSet<>(defined.topics());
@@ -244,7 +251,7 @@ final class ConnectorAnswers {
         return Answer.ok(Map.of(name, Map.of("topics", topics)));
     }
 
-    /** Without a history, {@link #topics} is always as after a reset. */
+    /** Only checks that the connector exists, because {@link #topics} has no history to reset. */
     Answer resetTopics(Call call, String name) {
         definition(call, name);
         return new Answer(202, null);
@@ -274,8 +281,10 @@ final class ConnectorAnswers {
     }
 
     /**
-     * @param how pause, stop or resume; the first two are one here, as a paused connector has no
-     *     tasks
+     * Pauses, stops or resumes a connector.
+     *
+     * @param how pause, stop or resume; the first two have the same effect, because a paused
+     *     connector has no tasks
      */
     Answer change(Call call, String name, String how) {
         definition(call, name);

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A connector as the broker has it, and as Kafka Connect's users write it.
+ * Converts a connector's definition between the broker's format and Kafka Connect's.
  *
- * @param row of the administration
+ * @param row the connector as the administration API returns it
  */
 record Defined(JsonNode row) {
     static final String PLUGIN = "connector-kafka-connect";
@@ -32,7 +32,10 @@ record Defined(JsonNode row) {
         return row.path("plugin").asText().equals(PLUGIN);
     }
 
-    /** Secrets are stars, which mean "as it is" when they come back. */
+    /**
+     * Returns the configuration in Kafka Connect's format. Secrets are masked with asterisks, which
+     * keep the stored value when they are sent back.
+     */
     Map<String, String> config() {
         Map<String, String> config = new TreeMap<>(Call.texts(row.path("settings")));
         if (config.containsKey("type") && !config.containsKey(CLASS)) {
@@ -54,11 +57,11 @@ record Defined(JsonNode row) {
     }
 
     /**
-     * What the administration is sent to create one.
+     * Returns the body of the administration request that creates a connector.
      *
-     * @param config as Kafka Connect's users write it
-     * @param ownTopics whether {@code topics} is a setting of the connector, as of Kafka Connect's
-     *     sources, and not the broker's list
+     * @param config the configuration in Kafka Connect's format
+     * @param ownTopics whether {@code topics} is the connector's own setting, as for Kafka
+     *     Connect's sources, instead of the broker's topic list
      */
     static Map<String, Object> body(String name, Map<String, String> config, boolean ownTopics) {
         if (!config.getOrDefault("name", name).equals(name)) {

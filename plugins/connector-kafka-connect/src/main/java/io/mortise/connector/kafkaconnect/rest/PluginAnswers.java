@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** What is below {@code /connector-plugins}. */
+/** Handles the requests below {@code /connector-plugins}. */
 final class PluginAnswers {
     private static final String PLUGINS = "connector-plugins";
     private static final String TYPE = "type";
@@ -47,13 +47,13 @@ final class PluginAnswers {
         return Answer.ok(shown);
     }
 
-    /** Of {@code Name VERSION of Kafka Connect, ...}. */
+    /** Extracts the version from a description like {@code Name VERSION of Kafka Connect, ...}. */
     private static String version(String description) {
         String[] words = description.split(" ", 3);
         return words.length < 3 ? "" : words[1];
     }
 
-    /** The class that is meant by its name or short name. */
+    /** Finds a connector class by its full or short name. */
     private static JsonNode find(Call call, String name) {
         for (JsonNode row : all(call)) {
             String type = row.path(TYPE).asText();
@@ -67,7 +67,7 @@ final class PluginAnswers {
         throw new RefusedRequest(404, "there is no connector " + name + " below plugin.path");
     }
 
-    /** {@code sink}, {@code source}, or {@code unknown} if its class is gone. */
+    /** Returns {@code sink} or {@code source}, or {@code unknown} if the class is not installed. */
     static String direction(Call call, Defined defined) {
         return direction(call, defined.config());
     }
@@ -141,7 +141,10 @@ final class PluginAnswers {
         };
     }
 
-    /** Each setting with its value and what is wrong with it; nothing is created. */
+    /**
+     * Validates a configuration without creating a connector, and returns each setting with its
+     * value and errors.
+     */
     static Answer validate(Call call, String name) {
         Map<String, String> config = Call.config(call.object());
         config.putIfAbsent(Defined.CLASS, name);

@@ -18,14 +18,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is below {@code /connectors/NAME/offsets}. */
+/** Handles the requests below {@code /connectors/NAME/offsets}. */
 final class PositionAnswers {
     private static final String POSITIONS = "positions";
     private static final String TOPIC = "kafka_topic";
     private static final String PARTITION = "kafka_partition";
     private static final String OFFSET = "kafka_offset";
 
-    /** As sources' positions are kept. */
+    /** Writes JSON with sorted keys, the form in which source positions are stored. */
     private static final ObjectMapper ORDERED =
             new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
@@ -39,7 +39,7 @@ final class PositionAnswers {
         boolean sink = PluginAnswers.direction(call, defined).equals("sink");
         List<Object> offsets = new ArrayList<>();
         Map<String, String> positions = Call.texts(call.broker().get(at(defined)).path(POSITIONS));
-        positions.values().removeIf("null"::equals); // taken back by the source
+        positions.values().removeIf("null"::equals); // the source has deleted this offset
         positions.forEach(
                 (partition, offset) ->
                         offsets.add(sink ? sinks(partition, offset) : sources(partition, offset)));
@@ -72,7 +72,7 @@ final class PositionAnswers {
     static Answer change(Call call, Defined defined) {
         JsonNode offsets = call.object().path("offsets");
         if (!offsets.isArray() || offsets.isEmpty()) {
-            throw new RefusedRequest(400, "'offsets' is to be a list that is not empty");
+            throw new RefusedRequest(400, "'offsets' must be a non-empty list");
         }
         boolean sink = !PluginAnswers.isSource(call, defined.config());
         Map<String, @Nullable String> positions = new HashMap<>();
@@ -81,7 +81,7 @@ final class PositionAnswers {
             JsonNode offset = each.path("offset");
             if (!offset.isObject() && !offset.isNull()) {
                 throw new RefusedRequest(
-                        400, "each 'offset' is to be a JSON object, or null for the start");
+                        400, "each 'offset' must be a JSON object, or null to reset it");
             }
             if (sink) {
                 positions.put(
@@ -101,7 +101,7 @@ final class PositionAnswers {
                     ORDERED.convertValue(object, new TypeReference<Map<String, Object>>() {});
             return ORDERED.writeValueAsString(members);
         } catch (JsonProcessingException | IllegalArgumentException noObject) {
-            throw new RefusedRequest(400, "a partition or offset is no JSON object: " + object);
+            throw new RefusedRequest(400, "a partition or offset is not a JSON object: " + object);
         }
     }
 

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 import java.util.function.Supplier;
 
 /**
- * Answers whole requests of one connection, one after the other: reading stops while a request is
- * worked on, aside.
+ * Handles the complete requests of one connection in order. Each request runs off the event loop,
+ * and reading is paused until it is answered.
  */
 final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
@@ -69,7 +69,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             return Answer.error(refused.status(), refused.getMessage());
         } catch (RuntimeException bug) {
             LOG.error("{} {} failed", call.method(), call.uri().path(), bug);
-            return Answer.error(500, "it failed: the log has more");
+            return Answer.error(500, "internal error; see the broker's log");
         }
     }
 

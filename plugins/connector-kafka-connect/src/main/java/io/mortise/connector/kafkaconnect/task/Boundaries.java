@@ -10,8 +10,9 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 
 /**
- * Where a source's own transactions end ({@code transaction.boundary=connector}): after a record,
- * or after the batch that is polled next. Any thread.
+ * Records the transaction boundaries that a source requests with
+ * {@code transaction.boundary=connector}: after a record, or after the next polled batch.
+ * Thread-safe.
  */
 final class Boundaries implements TransactionContext {
     private final Set<SourceRecord> commits = identities();
@@ -43,7 +44,7 @@ final class Boundaries implements TransactionContext {
         aborts.add(lastRecord);
     }
 
-    /** Whether a transaction is committed with this record. */
+    /** Returns true, once, if the source requested a commit after this record. */
     synchronized boolean commitsAfter(SourceRecord record) {
         return commits.remove(record);
     }
@@ -52,7 +53,7 @@ final class Boundaries implements TransactionContext {
         return aborts.remove(record);
     }
 
-    /** Whether a transaction is committed with the batch that ends here. */
+    /** Returns true, once, if the source requested a commit after the current batch. */
     synchronized boolean commitsHere() {
         boolean asked = commit;
         commit = false;

@@ -10,11 +10,12 @@ import org.apache.kafka.connect.connector.Connector;
 import java.util.Map;
 
 /**
- * A connector of Kafka Connect as a user defined it.
+ * A user's definition of a hosted connector.
  *
- * @param plugin that has its class
- * @param others where parts are looked for that its own plugin has not
- * @param config what Kafka Connect's classes are given
+ * @param plugin the plugin that contains the connector class
+ * @param others the plugins to search for converters, transforms and predicates that its own plugin
+ *     lacks
+ * @param config the configuration that is passed to Kafka Connect's classes
  */
 public record Definition(
         String name,
@@ -30,7 +31,7 @@ public record Definition(
         return type.getConstructor().newInstance();
     }
 
-    /** Whether records that cannot be carried are passed over. */
+    /** Returns true if records that fail are skipped ({@code errors.tolerance=all}). */
     boolean tolerant() {
         return "all".equalsIgnoreCase(config.get("errors.tolerance"));
     }

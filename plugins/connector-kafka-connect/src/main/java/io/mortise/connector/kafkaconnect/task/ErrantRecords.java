@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Records that do not convert, or that a sink reports as unfit, until the broker takes them. The
- * sink may report them by any thread; they are handed over by the task's.
+ * Buffers the records that cannot be converted or that a sink reports as errant, until they are
+ * handed to the broker. The sink may report from any thread; the task's thread hands them over.
  */
 final class ErrantRecords implements ErrantRecordReporter {
     private final List<RejectedRecord> records = new ArrayList<>();
@@ -30,7 +30,10 @@ final class ErrantRecords implements ErrantRecordReporter {
     private @Nullable Rejections rejections;
     private @Nullable Thread taskThread;
 
-    /** Tells when records are safe; whoever waits on the task's own thread hands them over. */
+    /**
+     * Completes when the broker has stored the records. A wait on the task's own thread first hands
+     * them over, so that it does not deadlock.
+     */
     private final class Report extends CompletableFuture<Void> {
         @Override
         public Void get() throws InterruptedException, ExecutionException {
@@ -54,7 +57,7 @@ final class ErrantRecords implements ErrantRecordReporter {
         return Thread.currentThread().equals(taskThread);
     }
 
-    /** Who takes them from now on. By the task's thread. */
+    /** Sets the receiver of rejected records. Must be called on the task's thread. */
     synchronized void to(Rejections next) {
         rejections = next;
         taskThread = Thread.currentThread();
@@ -66,7 +69,7 @@ final class ErrantRecords implements ErrantRecordReporter {
                 && internal.context().original() instanceof Consumed consumed) {
             return add(consumed.source(), error);
         }
-        throw new ConnectException("a record was reported that is none of this task's: " + record);
+        throw new ConnectException("the reported record does not belong to this task: " + record);
     }
 
     synchronized Future<Void> add(SinkRecord record, Throwable error) {
@@ -74,7 +77,10 @@ final class ErrantRecords implements ErrantRecordReporter {
         return report;
     }
 
-    /** They are safe when this returns. By the task's thread. */
+    /**
+     * Hands the buffered records to the broker, and returns when they are stored. Must be called on
+     * the task's thread.
+     */
     void handOver() {
         Rejections taker;
         List<RejectedRecord> taken;

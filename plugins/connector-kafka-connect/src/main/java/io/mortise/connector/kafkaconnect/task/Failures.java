@@ -19,14 +19,18 @@ import java.sql.SQLTransientException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What connectors throw, as the broker wants to hear it. */
+/** Translates the exceptions of hosted connectors into those that the broker handles. */
 final class Failures {
 
     private static final int MAX_CAUSES = 5;
 
     private Failures() {}
 
-    /** Worth another try where the connector says so; else the whole story in one sentence. */
+    /**
+     * Returns the exception to report to the broker. It is retriable if the connector declares that
+     * or the external system is unavailable. Any other failure of the connector is wrapped with the
+     * messages of its causes.
+     */
     static Exception told(Throwable thrown) {
         return switch (thrown) {
             case RefusedException refused -> refused;
@@ -43,8 +47,8 @@ final class Failures {
     }
 
     /**
-     * Whether the other system was not there. Many connectors give up then, and in Kafka Connect
-     * somebody has to restart them.
+     * Returns true if the external system is unavailable. Many connectors fail in that case, and
+     * Kafka Connect requires a manual restart.
      */
     private static boolean isAway(Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
@@ -62,8 +66,9 @@ final class Failures {
     }
 
     /**
-     * Whether a converter or transform failed for a system that it asks, such as a schema registry,
-     * and not for the record. An EOFException is a record that ends early here.
+     * Returns true if a converter or transform failed because of a service that it calls, such as a
+     * schema registry, and not because of the record. An EOFException does not count, because here
+     * it means a truncated record.
      */
     static boolean isPassing(Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
@@ -77,12 +82,12 @@ final class Failures {
         return false;
     }
 
-    /** Class 08 of SQL's states is about connections; PostgreSQL's 57P is about its shutdown. */
+    /** Returns true for SQLSTATE class 08 (connection errors) and PostgreSQL's 57P (shutdown). */
     private static boolean isAway(@Nullable String sqlState) {
         return sqlState != null && (sqlState.startsWith("08") || sqlState.startsWith("57P"));
     }
 
-    /** Messages of an exception and of its causes, each once. */
+    /** Joins the messages of an exception and its causes, without repetitions. */
     static String plain(Throwable thrown) {
         List<String> said = new ArrayList<>();
         Throwable cause = thrown;
@@ -102,8 +107,10 @@ final class Failures {
         return String.join(": ", said);
     }
 
-    /** The broker logs it without secrets, and shows its text as the task's error. */
-    @SuppressWarnings("OverrideThrowableToString") // the status is to have no name of our class
+    /**
+     * A fatal failure. The broker logs it without secrets, and shows its text as the task's error.
+     */
+    @SuppressWarnings("OverrideThrowableToString") // keeps the class name out of the status
     private static final class TaskFailedException extends Exception {
         private static final long serialVersionUID = 1L;
 

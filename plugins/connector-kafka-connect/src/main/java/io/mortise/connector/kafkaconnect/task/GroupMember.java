@@ -42,7 +42,7 @@ public final class GroupMember implements AutoCloseable {
     private final Set<TopicPartition> partitions;
     private final Consumer<byte[], byte[]> consumer;
 
-    /** Connects at {@link #join}. */
+    /** Creates the consumer, which does not connect until {@link #join} is called. */
     GroupMember(Definition definition, Collection<TopicPartition> partitions) {
         this.partitions = Set.copyOf(partitions);
         this.client = Map.copyOf(new Settings(definition.config()).below(CLIENT));
@@ -55,25 +55,27 @@ public final class GroupMember implements AutoCloseable {
         config.put("group.protocol", "classic");
         config.put("enable.auto.commit", false);
         config.putIfAbsent(
-                "session.timeout.ms", 10_000); // so long a killed member holds up the next
+                "session.timeout.ms", 10_000); // how long a dead member blocks its successor
         this.consumer =
                 new KafkaConsumer<>(
                         config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /** Whether the connector of this class needs a group, which then keeps its positions. */
+    /**
+     * Returns true if this connector class needs a consumer group, which then stores its offsets.
+     */
     public static boolean isNeededBy(String connectorClass) {
         return connectorClass.equals(ICEBERG);
     }
 
-    /** What is wrong with the settings of such a connector. */
+    /** Validates the settings of a connector that needs a consumer group. */
     public static List<SettingFault> faults(Settings settings) {
         List<SettingFault> faults = new ArrayList<>();
         if (!settings.has(CLIENT + "bootstrap.servers")) {
             faults.add(
                     new SettingFault(
                             CLIENT + "bootstrap.servers",
-                            "is missing: a Kafka with transactions, for the control topic"));
+                            "is missing: the control topic needs a Kafka with transactions"));
         }
         if (settings.integer("tasks.max") > 1) {
             faults.add(new SettingFault("tasks.max", "must be 1 for Iceberg's sink"));
@@ -101,7 +103,10 @@ public final class GroupMember implements AutoCloseable {
         }
     }
 
-    /** A group assigns, and keeps offsets of, only partitions that its cluster has. */
+    /**
+     * Creates missing topics in the group's cluster, because a group assigns and stores offsets
+     * only for partitions that exist there.
+     */
     private void createTopics(Map<String, Integer> counts) throws InterruptedException {
         Admin admin = Admin.create(client);
         try {
@@ -123,7 +128,7 @@ public final class GroupMember implements AutoCloseable {
                         .values()
                         .stream()
                         .anyMatch(it -> it.partitions().size() < count)) {
-                    // It may be somebody's topic, whose keys would move.
+                    // The topic may be in use, and adding partitions would remap its keys.
                     throw new ConnectException(
                             "topic %s at %sbootstrap.servers needs %d partitions: add them"
                                     .formatted(topic, CLIENT, count));
@@ -141,7 +146,9 @@ public final class GroupMember implements AutoCloseable {
         consumer.pause(consumer.assignment());
     }
 
-    /** The next offsets as the group has them. Asking also keeps the task a member. */
+    /**
+     * Returns the group's committed offsets. The call also polls, which keeps the membership alive.
+     */
     Map<TopicPartition, Long> committed() {
         poll(Duration.ZERO);
         Map<TopicPartition, Long> next = new HashMap<>();
@@ -155,7 +162,7 @@ public final class GroupMember implements AutoCloseable {
         return next;
     }
 
-    /** Changes them. */
+    /** Commits the given offsets to the consumer group. */
     void commit(Map<SinkPartition, Long> next) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         next.forEach(

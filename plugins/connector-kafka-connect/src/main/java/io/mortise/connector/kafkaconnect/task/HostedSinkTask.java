@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs a sink's task as Kafka's worker does. */
+/** Runs a Kafka Connect sink task as Kafka's worker does. */
 public final class HostedSinkTask implements SinkTask {
     private final Definition definition;
     private final RunningConnectors connectors;
@@ -26,11 +26,13 @@ public final class HostedSinkTask implements SinkTask {
     private @Nullable Workbench<org.apache.kafka.connect.sink.SinkRecord> bench;
     private @Nullable SinkRun run;
 
-    /** Where the task asked to go on, which takes a new start. */
+    /** The offsets that the task asked to seek to, which are applied at the next start. */
     private Map<SinkPartition, Long> rewinds = Map.of();
 
     /**
-     * @param commitMillis how often a task that gathers records is asked what is safe
+     * Creates a task that is not yet started.
+     *
+     * @param commitMillis the interval at which a task that buffers records is asked to commit
      */
     public HostedSinkTask(
             Definition definition,
@@ -119,7 +121,7 @@ public final class HostedSinkTask implements SinkTask {
     private void followRewinds(SinkRun running) throws RetriableException {
         rewinds = named(running.takeRewinds());
         if (!rewinds.isEmpty()) {
-            throw new RetriableException("the connector asks to go on at " + rewinds, null);
+            throw new RetriableException("the connector asks to resume at " + rewinds, null);
         }
     }
 

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs a source's task: polls it, transforms and converts what it brings, and tells it what has
- * been committed.
+ * Runs a Kafka Connect source task: polls it, transforms and converts its records, and notifies it
+ * of commits.
  */
 public final class HostedSourceTask implements SourceTask {
 
@@ -41,17 +41,17 @@ public final class HostedSourceTask implements SourceTask {
     private final TaskContext context;
     private final boolean tolerant;
 
-    /** Null: each poll is a transaction. */
+    /** The connector's transaction boundaries, or null if each poll is one transaction. */
     private final @Nullable Boundaries boundaries;
 
     private final PolledRecords polled = new PolledRecords();
 
-    /** Behind records that were dropped, by the source's partition, until the broker takes them. */
+    /** The positions after dropped records, by source partition, until the broker collects them. */
     private final Map<String, SourcePosition> passed = new HashMap<>();
 
     private final List<Skipped> skipped = new ArrayList<>();
 
-    /** Met behind records that are to arrive first. */
+    /** A failure that the next poll throws, so that the records before it are written first. */
     private @Nullable Exception fault;
 
     private @Nullable PluginCalls calls;
@@ -69,13 +69,13 @@ public final class HostedSourceTask implements SourceTask {
         this.boundaries = own ? new Boundaries() : null;
     }
 
-    /** What there is between start and stop. */
+    /** The state of the task between start and stop. */
     private final class Run implements SourceTaskContext {
         private final Workbench<org.apache.kafka.connect.source.SourceRecord> bench;
         private final Offsets offsets;
         private final Map<String, String> config;
 
-        /** Null: the work was divided among fewer tasks. */
+        /** The connector's task, or null if the connector divided its work among fewer tasks. */
         private final org.apache.kafka.connect.source.@Nullable SourceTask task;
 
         Run(
@@ -178,8 +178,8 @@ public final class HostedSourceTask implements SourceTask {
             throw Failures.told(met);
         }
         if (!polled.ready().isEmpty()) {
-            within(() -> confirm(List.of())); // all were dropped, and their positions are
-            // committed by now
+            // All records were dropped, and their positions have been committed by now.
+            within(() -> confirm(List.of()));
         }
         if (!passed.isEmpty()) {
             return List.of(); // the broker asks for positions after a poll without records
@@ -308,9 +308,11 @@ public final class HostedSourceTask implements SourceTask {
     }
 
     /**
-     * As Kafka's worker does: each record, then all together.
+     * Notifies the task of a commit as Kafka's worker does: {@code commitRecord} for each record,
+     * then {@code commit}.
      *
-     * @param places of those that went to topics; it is not told of those behind them
+     * @param places the partition and offset of each record that was written to a topic; the task
+     *     is not notified of records beyond the end of this list
      */
     private void confirm(List<@Nullable Place> places) throws InterruptedException {
         Run running = running();

@@ -4,7 +4,10 @@ package io.mortise.connector.kafkaconnect.task;
 
 import java.util.regex.Pattern;
 
-/** Failures of MongoDB's driver, whose classes only the hosted connector sees. */
+/**
+ * Classifies the failures of MongoDB's driver by class name, because only the hosted connector can
+ * load its classes.
+ */
 final class MongoFailures {
     /** No server answers, none is primary, or an answer cannot be read. */
     private static final Pattern AWAY =
@@ -17,7 +20,7 @@ final class MongoFailures {
 
     private MongoFailures() {}
 
-    /** Whether the server's state is at fault, and neither record nor settings. */
+    /** Returns true if the server's state caused the failure, and not a record or a setting. */
     static boolean isPassing(Throwable failure) {
         String type = failure.getClass().getName();
         return AWAY.matcher(type).matches()

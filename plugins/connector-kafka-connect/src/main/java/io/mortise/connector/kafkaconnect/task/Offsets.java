@@ -20,9 +20,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What a source has committed, as its tasks ask for it: partitions and offsets as JSON. */
+/** Gives a source's tasks access to its committed offsets, which are stored as JSON. */
 final class Offsets implements OffsetStorageReader {
-    /** Whole numbers come back as Long, as from Kafka's own store. */
+    /** Reads integers as Long, as Kafka's own offset store does. */
     private static final ObjectMapper MAPPER =
             new ObjectMapper()
                     .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
@@ -36,7 +36,10 @@ final class Offsets implements OffsetStorageReader {
         this.committed.putAll(committed);
     }
 
-    /** The position behind a record; null if it has none. A null offset takes the last one back. */
+    /**
+     * Returns the position after a record, or null if it has none. A null offset deletes the
+     * partition's stored offset.
+     */
     static @Nullable SourcePosition position(
             @Nullable Map<String, ?> partition, @Nullable Map<String, ?> offset) {
         return partition == null && offset == null
@@ -49,7 +52,7 @@ final class Offsets implements OffsetStorageReader {
         try {
             return MAPPER.writeValueAsString(value);
         } catch (JsonProcessingException bug) {
-            throw new DataException("a position that is no JSON: " + value, bug);
+            throw new DataException("cannot write the position as JSON: " + value, bug);
         }
     }
 
@@ -66,7 +69,7 @@ final class Offsets implements OffsetStorageReader {
         try {
             return MAPPER.readValue(offset, OBJECT);
         } catch (JsonProcessingException foreign) {
-            throw new DataException("the committed position is no JSON object: " + offset, foreign);
+            throw new DataException("the committed position is not a JSON object: " + offset, foreign);
         }
     }
 

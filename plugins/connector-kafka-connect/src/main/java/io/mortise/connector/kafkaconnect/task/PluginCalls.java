@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.Callable;
 
-/** Calls of a task into its plugin, whose classes stay while this is open. */
+/** Runs a task's calls into its plugin, and keeps the plugin loaded until it is closed. */
 final class PluginCalls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PluginCalls.class);
 
@@ -22,7 +22,9 @@ final class PluginCalls implements AutoCloseable {
         this.use = definition.plugin().use();
     }
 
-    /** What it throws is what the broker understands. */
+    /**
+     * Calls into the plugin, and translates any failure into an exception that the broker handles.
+     */
     <T extends @Nullable Object> T call(Callable<T> work) throws Exception {
         try {
             return definition.plugin().call(work);
@@ -31,7 +33,7 @@ final class PluginCalls implements AutoCloseable {
         }
     }
 
-    /** A step of an end, which goes on whatever it throws. */
+    /** Runs one shutdown step. A failure is only logged, so that the remaining steps run. */
     void end(Runnable step) {
         try {
             definition

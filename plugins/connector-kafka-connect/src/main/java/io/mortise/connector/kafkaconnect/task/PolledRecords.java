@@ -13,19 +13,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a source's task gave and the broker has not committed yet, up to a transaction's end. */
+/** Buffers the records that a source task has returned and the broker has not yet committed. */
 final class PolledRecords {
-    /** Of a connector's own transaction; it is held in memory until it ends. */
+    /** The maximum number of records in an open transaction, which is held in memory. */
     private static final int MAX_OPEN = 200_000;
 
     private final List<Polled> open = new ArrayList<>();
     private final List<Polled> ready = new ArrayList<>();
 
     /**
-     * A record as the task gave it.
+     * A record that the task returned, with the result of its conversion.
      *
-     * @param record for the topic; null if it was dropped on the way
-     * @param position behind it; null if it has none
+     * @param record the record to write, or null if it was dropped or skipped
+     * @param position the position after the record, or null if it has none
      */
     record Polled(
             org.apache.kafka.connect.source.SourceRecord given,
@@ -36,19 +36,19 @@ final class PolledRecords {
         open.add(polled);
         if (open.size() > MAX_OPEN) {
             throw new ConnectException(
-                    "a transaction of the connector's has more than "
+                    "a transaction of the connector has more than "
                             + MAX_OPEN
                             + " records: set transaction.boundary to poll");
         }
     }
 
-    /** What was added so far belongs together and is complete. */
+    /** Completes the open transaction, so that its records are ready to be written. */
     void commit() {
         ready.addAll(open);
         open.clear();
     }
 
-    /** What was added since the last commit is to be forgotten. */
+    /** Discards the records that were added since the last commit. */
     void abort() {
         open.clear();
     }
@@ -58,7 +58,7 @@ final class PolledRecords {
         ready.clear();
     }
 
-    /** All that is complete. */
+    /** Returns the records of all completed transactions. */
     List<Polled> ready() {
         return ready;
     }
@@ -75,8 +75,8 @@ final class PolledRecords {
     }
 
     /**
-     * Those for topics. Behind the last one of each partition is the position of what was dropped
-     * after it, so that a restart does not ask for that again.
+     * Returns the records to write. If dropped records follow a record of the same source
+     * partition, that record takes their position, so that they are not read again after a restart.
      */
     List<SourceRecord> records() {
         List<SourceRecord> records = new ArrayList<>(ready.size());

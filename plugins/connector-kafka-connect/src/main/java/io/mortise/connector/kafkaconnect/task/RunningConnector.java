@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The instance of a connector's class that all its tasks have in common: it divides the work, and
- * may watch the other system meanwhile. Runs from the first task's start to the last one's end.
+ * The connector instance that all its tasks share. It divides the work among them and may monitor
+ * the external system. It runs from the start of the first task until the last one stops.
  */
 final class RunningConnector implements SourceConnectorContext, SinkConnectorContext {
     private static final Logger LOG = LoggerFactory.getLogger(RunningConnector.class);
@@ -47,7 +47,10 @@ final class RunningConnector implements SourceConnectorContext, SinkConnectorCon
         this.connector = definition.instance();
     }
 
-    /** Starts it and has it divide the work. With its plugin's loader as context loader. */
+    /**
+     * Starts the connector and obtains its task configurations. The context class loader must be
+     * the plugin's loader.
+     */
     static RunningConnector start(
             Definition definition, TaskContext context, OffsetStorageReader offsets)
             throws ReflectiveOperationException {
@@ -84,7 +87,7 @@ final class RunningConnector implements SourceConnectorContext, SinkConnectorCon
         return divided;
     }
 
-    /** What the task of that index is to do; null if there is no work for it. */
+    /** Returns the configuration of the task with this index, or null if it has no work. */
     @Nullable Map<String, String> taskConfig(int index) {
         List<Map<String, String>> configs = taskConfigs;
         return index < configs.size() ? configs.get(index) : null;
@@ -98,7 +101,7 @@ final class RunningConnector implements SourceConnectorContext, SinkConnectorCon
         return fault != null;
     }
 
-    /** Passes on what the connector reported of itself. */
+    /** Throws the error that the connector raised, if there is one. */
     void check() throws Exception {
         Exception reported = fault;
         if (reported != null) {
@@ -116,7 +119,10 @@ final class RunningConnector implements SourceConnectorContext, SinkConnectorCon
         }
     }
 
-    /** Aside, as the connector may hold locks; new tasks only if there is something new to do. */
+    /**
+     * Recomputes the task configurations on another thread, because the connector may hold locks.
+     * The tasks are restarted only if the configurations have changed.
+     */
     @Override
     public void requestTaskReconfiguration() {
         context.plugin()

@@ -13,16 +13,19 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One {@link RunningConnector} for all tasks of a connector. Any thread. A connector that hangs in
- * its start or stop holds up its own tasks only.
+ * Shares one {@link RunningConnector} among all tasks of a connector. Thread-safe. A connector that
+ * hangs while starting or stopping blocks only its own tasks.
  */
 public final class RunningConnectors {
     private final Map<Key, Share> shares = new HashMap<>();
 
-    /** Tasks of a later epoch get a new instance, though an earlier task may never end. */
+    /**
+     * Includes the epoch, so that later tasks get a new instance even if an earlier task never
+     * ends.
+     */
     private record Key(Definition definition, long epoch) {}
 
-    /** What the tasks of one connector hold together; each closes it once. */
+    /** A reference-counted connector instance. Each task closes it exactly once. */
     final class Share implements AutoCloseable {
         private final Key key;
         private final ReentrantLock starting = new ReentrantLock();
@@ -39,7 +42,8 @@ public final class RunningConnectors {
         }
 
         /**
-         * Starts the connector unless another task has. With its plugin's loader as context loader.
+         * Starts the connector unless another task has. The context class loader must be the
+         * plugin's loader.
          */
         RunningConnector start(TaskContext context, Offsets offsets)
                 throws ReflectiveOperationException, InterruptedException {
@@ -96,7 +100,10 @@ public final class RunningConnectors {
         }
     }
 
-    /** The share that other tasks have, or a new one if there is none or its connector failed. */
+    /**
+     * Joins the share of the connector's other tasks, or creates one if there is none or its
+     * connector has failed.
+     */
     Share join(Definition definition, long epoch) {
         synchronized (shares) {
             Share share =

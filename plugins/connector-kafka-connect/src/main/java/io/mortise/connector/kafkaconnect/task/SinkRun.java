@@ -30,13 +30,16 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A sink's task that has partitions. By the task's thread, with the plugin's loader as context
- * loader.
+ * A started sink task with its assigned partitions. Must be used on the task's thread, with the
+ * plugin's loader as the context class loader.
  */
 final class SinkRun {
     private static final Logger LOG = LoggerFactory.getLogger(SinkRun.class);
 
-    /** A retriable failure is first met as Kafka's worker does: by giving the same once more. */
+    /**
+     * How long a put is retried with the same records, as in Kafka's worker, before its retriable
+     * failure is passed to the broker.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long RETRY_MILLIS = 100;
@@ -50,16 +53,19 @@ final class SinkRun {
     private final boolean tolerant;
     private final long commitNanos;
 
-    /** Null: the broker keeps its positions. */
+    /** The task's consumer group membership, or null if the broker stores its positions. */
     private final @Nullable GroupMember member;
 
-    /** Whether the task has no say in what is committed: all that was put is safe. */
+    /**
+     * True if the task overrides neither preCommit nor flush, so that records count as durable once
+     * put returns.
+     */
     private final boolean writesAtOnce;
 
-    /** Behind what was put. */
+    /** The offset after the last record that was passed to the task, by partition. */
     private final Map<TopicPartition, Long> put = new HashMap<>();
 
-    /** Behind what is safe. */
+    /** The offset after the last durable record, by partition. */
     private final Map<TopicPartition, Long> safe = new HashMap<>();
 
     private long lastCommit;
@@ -107,12 +113,12 @@ final class SinkRun {
         task.open(assigned);
     }
 
-    /** Changes the positions that its consumer group keeps. */
+    /** Changes the offsets that the task's consumer group stores. */
     void moveTo(Map<SinkPartition, Long> positions) {
-        Objects.requireNonNull(member, "the broker keeps them").commit(positions);
+        Objects.requireNonNull(member, "the task has no consumer group").commit(positions);
     }
 
-    /** Where the task wants to go on instead; told once. */
+    /** Returns and clears the offsets that the task asked to seek to. */
     Map<TopicPartition, Long> takeRewinds() {
         return surroundings.takeRewinds();
     }
@@ -156,12 +162,15 @@ final class SinkRun {
         }
     }
 
-    /** Those before it must be safe then, though the task may gather them. */
+    /**
+     * Fails at a rejected record. The task is flushed first, because all earlier records must be
+     * durable by then and it may have buffered them.
+     */
     private void stopAt(RejectedRecord stopped) throws Exception {
         if (!flush(true).equals(put)) {
             io.mortise.spi.connector.SinkRecord record = stopped.source();
             throw new ConnectException(
-                    "%s-%d offset %d does not fit, and not all before it is written: %s"
+                    "%s-%d offset %d was rejected, and not all earlier records have been written: %s"
                             .formatted(
                                     record.topic(),
                                     record.partition(),
@@ -179,7 +188,10 @@ final class SinkRun {
         }
     }
 
-    /** Those of paused partitions wait, while the task hears that time goes on. */
+    /**
+     * Passes a batch to the task. Records of paused partitions are held back, and the task receives
+     * empty batches until it resumes those partitions.
+     */
     private void deliver(List<SinkRecord> batch) throws InterruptedException {
         List<SinkRecord> waiting = batch;
         boolean first = true;
@@ -212,21 +224,21 @@ final class SinkRun {
                 if (clock.nanoTime() - begun > PATIENCE_NANOS) {
                     throw again;
                 }
-                LOG.debug("Put again", again);
+                LOG.debug("Retrying put after a retriable failure", again);
                 TimeUnit.MILLISECONDS.sleep(surroundings.takeTimeout(RETRY_MILLIS));
             }
         }
     }
 
     /**
-     * Behind what is safe.
+     * Returns the offset after the last durable record of each partition.
      *
-     * @param last whether to ask the task though it is not time yet
+     * @param last whether to ask the task to commit even if the commit interval has not elapsed
      */
     Map<TopicPartition, Long> flush(boolean last) throws Exception {
         bench.connector().check();
         if (idle && !last) {
-            putPatiently(List.of()); // sinks that gather records look at the time then
+            putPatiently(List.of()); // lets buffering sinks check their flush timers
         }
         idle = true;
         boolean asked = surroundings.takeCommitRequest();
@@ -238,7 +250,7 @@ final class SinkRun {
             commit();
             lastCommit = clock.nanoTime();
         }
-        unfit.handOver(); // also what it reported in its commit, before positions pass that
+        unfit.handOver(); // stores records rejected during the commit before offsets advance
         return safe;
     }
 
@@ -246,7 +258,7 @@ final class SinkRun {
         if (put.isEmpty()) {
             return;
         }
-        // Some look up all their partitions, also those that had nothing for them.
+        // Some tasks look up every assigned partition, including those without records.
         Map<TopicPartition, OffsetAndMetadata> current = new HashMap<>();
         assigned.forEach(partition -> current.put(partition, new OffsetAndMetadata(0)));
         put.forEach((partition, next) -> current.put(partition, new OffsetAndMetadata(next)));
@@ -254,8 +266,8 @@ final class SinkRun {
         try {
             theirs = task.preCommit(new HashMap<>(current));
         } catch (RuntimeException failed) {
-            // Kafka's worker goes back to what was committed, whatever the failure.
-            throw new RetriableException("what was put could not be committed", failed);
+            // Kafka's worker rewinds to the committed offsets after any failure.
+            throw new RetriableException("the sink task failed to commit its records", failed);
         }
         theirs.forEach(
                 (partition, offset) -> {
@@ -268,14 +280,14 @@ final class SinkRun {
                                 bench.definition().name(),
                                 partition);
                     } else if (offset.offset() > next) {
-                        LOG.warn("{} was never put up to {}", partition, offset.offset());
+                        LOG.warn("Ignoring commit of {} at undelivered offset {}", partition, offset.offset());
                     } else if (put.containsKey(partition)) {
                         safe.put(partition, offset.offset());
                     }
                 });
     }
 
-    /** It gets no more records. */
+    /** Closes the task's partitions, after which it receives no more records. */
     void close() {
         if (!closed) {
             closed = true;

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What a sink's task asks of its worker. Any thread. It extends Kafka's class for sinks that take
- * the consumer out of that; nothing else is inherited.
+ * The context of a sink task. Thread-safe. It extends Kafka's worker class only for sinks that
+ * extract the consumer from it, and uses no inherited behaviour.
  */
 final class SinkSurroundings extends WorkerSinkTaskContext {
     private final Map<String, String> config;
@@ -32,7 +32,9 @@ final class SinkSurroundings extends WorkerSinkTaskContext {
     private volatile boolean commitRequested;
 
     /**
-     * @param reporter null: a record that does not fit ends the task
+     * Creates the context.
+     *
+     * @param reporter the reporter of errant records, or null if such a record fails the task
      */
     SinkSurroundings(
             Map<String, String> config,
@@ -56,7 +58,7 @@ final class SinkSurroundings extends WorkerSinkTaskContext {
     public void offset(Map<TopicPartition, Long> offsets) {
         synchronized (rewinds) {
             rewinds.putAll(offsets);
-            // Sinks say -1 for "nothing stored", and Kafka's worker passes over that.
+            // Sinks pass -1 if they have no stored offset, and Kafka's worker ignores it.
             rewinds.values().removeIf(offset -> offset == null || offset < 0);
         }
     }
@@ -66,7 +68,7 @@ final class SinkSurroundings extends WorkerSinkTaskContext {
         offset(Map.of(partition, offset));
     }
 
-    /** Where the task wants to go on, which is forgotten here. */
+    /** Returns and clears the offsets that the task asked to seek to. */
     Map<TopicPartition, Long> takeRewinds() {
         synchronized (rewinds) {
             Map<TopicPartition, Long> taken = Map.copyOf(rewinds);
@@ -80,7 +82,10 @@ final class SinkSurroundings extends WorkerSinkTaskContext {
         timeoutMillis = timeoutMs;
     }
 
-    /** How long the task wants to be left alone; forgotten here. */
+    /**
+     * Returns and clears the retry backoff that the task requested, in milliseconds, or returns
+     * {@code otherwise} if there is none.
+     */
     long takeTimeout(long otherwise) {
         long asked = timeoutMillis;
         timeoutMillis = -1;
@@ -105,7 +110,7 @@ final class SinkSurroundings extends WorkerSinkTaskContext {
     private List<TopicPartition> checked(TopicPartition... partitions) {
         for (TopicPartition partition : partitions) {
             if (!assigned.contains(partition)) {
-                throw new IllegalWorkerStateException(partition + " is not this task's");
+                throw new IllegalWorkerStateException(partition + " is not assigned to this task");
             }
         }
         return List.of(partitions);
@@ -120,7 +125,7 @@ final class SinkSurroundings extends WorkerSinkTaskContext {
         commitRequested = true;
     }
 
-    /** Whether offsets are to be committed now; forgotten here. */
+    /** Returns true, once, if the task has requested a commit. */
     boolean takeCommitRequest() {
         boolean asked = commitRequested;
         commitRequested = false;

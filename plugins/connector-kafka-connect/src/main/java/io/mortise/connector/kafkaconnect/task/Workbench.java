@@ -10,9 +10,9 @@ import io.mortise.spi.connector.TaskContext;
 import org.apache.kafka.connect.connector.ConnectRecord;
 
 /**
- * What a task works with between its start and its stop.
+ * The resources that a task uses between its start and its stop.
  *
- * @param <R> of a sink or of a source
+ * @param <R> the type of sink or source record
  */
 record Workbench<R extends ConnectRecord<R>>(
         Definition definition,
@@ -22,7 +22,10 @@ record Workbench<R extends ConnectRecord<R>>(
         Transforms<R> transforms,
         RunningConnector connector)
         implements AutoCloseable {
-    /** With the plugin's loader as context loader, as all calls. */
+    /**
+     * Creates the resources. As for every call, the context class loader must be the plugin's
+     * loader.
+     */
     static <R extends ConnectRecord<R>> Workbench<R> open(
             Definition definition,
             RunningConnectors connectors,

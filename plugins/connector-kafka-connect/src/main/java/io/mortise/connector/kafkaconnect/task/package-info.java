@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Runs connectors and tasks of Kafka Connect as its workers do. */
+/** Runs Kafka Connect's connectors and tasks as its workers do. */
 @NullMarked
 package io.mortise.connector.kafkaconnect.task;
 

@@ -137,8 +137,8 @@ final class Subscribing {
 
     /** Returns at least those partitions with unread records in which the filters may match. */
     private Set<PartitionKey> possiblyUnread(List<AddressFilter> filters) {
-        Set<String> firstLevels = filters.stream().map(Feeds::firstLevel).collect(toSet());
-        if (firstLevels.stream().noneMatch(Feeds::wildcard)) {
+        Set<String> firstLevels = filters.stream().map(TopicSelection::firstLevel).collect(toSet());
+        if (firstLevels.stream().noneMatch(TopicSelection::isWildcard)) {
             return subscriptions.partitions(false, firstLevels);
         }
         if (!subscriptions.coversManyTopics()) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Classifies failures of the RabbitMQ client as permanent or retriable. */
 final class Failures {
-    private static final Set<Integer> LASTING =
+    private static final Set<Integer> PERMANENT_CODES =
             Set.of(AMQP.ACCESS_REFUSED, AMQP.NOT_ALLOWED, AMQP.NOT_IMPLEMENTED);
 
     private Failures() {}
@@ -29,7 +29,7 @@ final class Failures {
         // RabbitMQ also answers ACCESS_REFUSED if the queue has an exclusive consumer.
         boolean lasting =
                 failure instanceof AuthenticationFailureException
-                        || (LASTING.contains(replyCode(failure))
+                        || (PERMANENT_CODES.contains(replyCode(failure))
                                 && !text.contains("in exclusive use")
                                 && !text.contains("limit ("));
         return lasting

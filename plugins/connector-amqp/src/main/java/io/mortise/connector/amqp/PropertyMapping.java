@@ -44,7 +44,7 @@ final class PropertyMapping {
     private static final String ESCAPE = "user.";
 
     /** Reserved record header names. An AMQP header with such a name is escaped. */
-    private static final Pattern TAKEN =
+    private static final Pattern RESERVED_NAMES =
             Pattern.compile("(user\\.)*(content-type|reply-to|correlation-id|(m|amqp)\\..*)");
 
     /** RabbitMQ routes by these headers, and closes the channel if they are text. */
@@ -134,7 +134,7 @@ final class PropertyMapping {
     }
 
     private static String escape(String name) {
-        return TAKEN.matcher(name).matches() ? ESCAPE + name : name;
+        return RESERVED_NAMES.matcher(name).matches() ? ESCAPE + name : name;
     }
 
     /**
@@ -212,7 +212,7 @@ final class PropertyMapping {
     }
 
     private static String fieldName(String header) {
-        boolean escaped = header.startsWith(ESCAPE) && TAKEN.matcher(header).matches();
+        boolean escaped = header.startsWith(ESCAPE) && RESERVED_NAMES.matcher(header).matches();
         String name = escaped ? header.substring(ESCAPE.length()) : header;
         if (!Texts.isShort(name)) {
             throw new IllegalArgumentException("the name of a header has more than 255 bytes");

@@ -26,7 +26,7 @@ public final class AnswerLimit implements MetricsReporter {
     /** The default for {@code fetch.max.bytes}. The response limit is twice the fetch size. */
     private static final int USUAL_FETCH_BYTES = 16 << 20;
 
-    private int mostBytes;
+    private int maxResponseBytes;
 
     /** Adds the response limit to a client configuration. */
     static void addTo(Map<String, Object> config) {
@@ -40,7 +40,7 @@ public final class AnswerLimit implements MetricsReporter {
     @Override
     public void configure(Map<String, ?> config) {
         long fetchBytes = Long.parseLong(String.valueOf(config.get(FETCH_BYTES)).strip());
-        mostBytes = Math.clamp(2 * fetchBytes, 2 * USUAL_FETCH_BYTES, Integer.MAX_VALUE);
+        maxResponseBytes = Math.clamp(2 * fetchBytes, 2 * USUAL_FETCH_BYTES, Integer.MAX_VALUE);
     }
 
     @Override
@@ -52,7 +52,7 @@ public final class AnswerLimit implements MetricsReporter {
             Object selector = field(metric.measurable(), "arg$1"); // captured by the lambda
             Field bound = Selector.class.getDeclaredField("maxReceiveSize");
             bound.setAccessible(true);
-            bound.setInt(selector, mostBytes);
+            bound.setInt(selector, maxResponseBytes);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot limit the response size of this Kafka client", e);
         }

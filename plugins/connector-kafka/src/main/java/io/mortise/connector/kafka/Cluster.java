@@ -128,14 +128,14 @@ final class Cluster {
     }
 
     /** An operation on an admin client. */
-    interface Question<T> {
+    interface AdminOperation<T> {
         T ask(Admin admin) throws Exception;
     }
 
     /**
      * Runs an operation on a new admin client, then closes it without awaiting pending requests.
      */
-    static <T> T ask(Map<String, Object> config, Question<T> question) throws Exception {
+    static <T> T ask(Map<String, Object> config, AdminOperation<T> question) throws Exception {
         Admin admin = Admin.create(config);
         try {
             return question.ask(admin);

@@ -47,7 +47,7 @@ final class KafkaSinkTask implements SinkTask {
     private final boolean samePartition;
     private final boolean transactional;
     private @Nullable KafkaProducer<byte[], byte[]> producer;
-    private int most;
+    private int maxRequestBytes;
 
     /**
      * The cluster refused one of several records. Those before {@code firstFailed} were accepted.
@@ -76,7 +76,7 @@ final class KafkaSinkTask implements SinkTask {
             config.putIfAbsent("max.block.ms", 30_000);
             config.putIfAbsent("linger.ms", 5);
             config.putIfAbsent("compression.type", "lz4");
-            most = Integer.parseInt(config.getOrDefault("max.request.size", 1_048_576).toString());
+            maxRequestBytes = Integer.parseInt(config.getOrDefault("max.request.size", 1_048_576).toString());
             return transactional ? takeOver(config) : connect(config);
         } catch (Exception e) {
             throw Cluster.explain(e);
@@ -92,7 +92,7 @@ final class KafkaSinkTask implements SinkTask {
     /** Fences the previous task and returns the positions that it committed. */
     private Map<SinkPartition, Long> takeOver(Map<String, Object> config) throws Exception {
         Map<String, Object> reading = Cluster.config(settings, KafkaSink.PRODUCER);
-        positions.make(reading);
+        positions.createIfAbsent(reading);
         if (positions.read(reading).epoch() > epoch) {
             throw new IllegalStateException("a later task of this connector has taken over");
         }
@@ -114,11 +114,11 @@ final class KafkaSinkTask implements SinkTask {
         int start = 0;
         for (int i = 0; i < records.size(); i++) {
             int size = size(records.get(i));
-            if (size > most) {
+            if (size > maxRequestBytes) {
                 deliver(records.subList(start, i), rejections);
                 String why =
                         "has %d bytes, more than producer.max.request.size, %d"
-                                .formatted(size, most);
+                                .formatted(size, maxRequestBytes);
                 reject(new RejectedRecord(records.get(i), why), rejections);
                 start = i + 1;
             }

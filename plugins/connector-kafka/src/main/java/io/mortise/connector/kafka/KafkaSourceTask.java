@@ -37,7 +37,7 @@ import java.util.regex.Pattern;
 final class KafkaSourceTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSourceTask.class);
     private static final Duration WAIT = Duration.ofMillis(500);
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 20_000;
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final TaskContext context;
@@ -84,7 +84,7 @@ final class KafkaSourceTask implements SourceTask {
         Map<String, Object> config = Cluster.config(settings, KafkaSource.CONSUMER);
         config.putIfAbsent("isolation.level", "read_committed");
         config.putIfAbsent("max.poll.records", 2_000);
-        config.putIfAbsent("default.api.timeout.ms", PATIENCE_MILLIS);
+        config.putIfAbsent("default.api.timeout.ms", TIMEOUT_MILLIS);
         config.putIfAbsent("allow.auto.create.topics", false);
         config.put("enable.auto.commit", false);
         config.put("auto.offset.reset", "none");
@@ -93,7 +93,7 @@ final class KafkaSourceTask implements SourceTask {
                     new KafkaConsumer<>(
                             config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
             boolean first = positions.isEmpty();
-            look(first && settings.text(KafkaSource.BEGIN).equals("latest"));
+            discoverPartitions(first && settings.text(KafkaSource.BEGIN).equals("latest"));
         } catch (Exception e) {
             throw Cluster.explain(e);
         }
@@ -106,7 +106,7 @@ final class KafkaSourceTask implements SourceTask {
     }
 
     /** Discovers this task's partitions and assigns them to the consumer. */
-    private void look(boolean atTheirEnd) throws Exception {
+    private void discoverPartitions(boolean atTheirEnd) throws Exception {
         looked = context.plugin().clock().nanoTime();
         Map<String, String> ids = topicIds();
         Set<TopicPartition> mine = new HashSet<>();
@@ -146,7 +146,7 @@ final class KafkaSourceTask implements SourceTask {
         var options =
                 new ListTopicsOptions()
                         .listInternal(settings.has(KafkaSource.TOPICS))
-                        .timeoutMs(PATIENCE_MILLIS);
+                        .timeoutMs(TIMEOUT_MILLIS);
         Map<String, Object> config = Cluster.config(settings, KafkaSource.CONSUMER);
         Map<String, String> ids = new HashMap<>();
         for (var topic : Cluster.ask(config, admin -> admin.listTopics(options).listings().get())) {
@@ -171,7 +171,7 @@ final class KafkaSourceTask implements SourceTask {
     public List<SourceRecord> poll() throws Exception {
         try {
             if (context.plugin().clock().nanoTime() - looked >= LOOK_NANOS) {
-                look(false);
+                discoverPartitions(false);
             }
             List<SourceRecord> records = new ArrayList<>();
             if (!found.isEmpty()) {

@@ -53,7 +53,7 @@ final class PositionsTopic {
     record State(long epoch, Map<SinkPartition, Long> positions) {}
 
     /** Creates the topic if it does not exist. */
-    void make(Map<String, Object> config) throws Exception {
+    void createIfAbsent(Map<String, Object> config) throws Exception {
         var made =
                 new NewTopic(topic, Optional.of(1), Optional.empty())
                         .configs(Map.of("cleanup.policy", "compact", "segment.bytes", "16777216"));

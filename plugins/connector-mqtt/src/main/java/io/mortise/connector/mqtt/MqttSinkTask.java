@@ -40,7 +40,7 @@ final class MqttSinkTask implements SinkTask {
      * The Reason Codes that reject a record: Not authorized, Topic Name invalid, Packet too large
      * and Payload format invalid.
      */
-    private static final Set<Integer> UNFIT = Set.of(0x87, 0x90, 0x95, 0x99);
+    private static final Set<Integer> REJECTION_CODES = Set.of(0x87, 0x90, 0x95, 0x99);
 
     private final Settings settings;
     private final String clientId;
@@ -92,7 +92,7 @@ final class MqttSinkTask implements SinkTask {
         try {
             for (SinkRecord record : records) {
                 current = record;
-                if (cameBy(record)) {
+                if (wasForwardedByBridge(record)) {
                     continue;
                 }
                 String topic = topic(record);
@@ -162,7 +162,7 @@ final class MqttSinkTask implements SinkTask {
         try {
             for (IMqttToken token : tokens) {
                 int refusal = Remote.refusal(token);
-                if (UNFIT.contains(refusal)) {
+                if (REJECTION_CODES.contains(refusal)) {
                     String why =
                             "the other MQTT broker: " + new MqttException(refusal).getMessage();
                     reject(new RejectedRecord(window.getFirst().record(), why), rejected);
@@ -209,7 +209,7 @@ final class MqttSinkTask implements SinkTask {
                 : null;
     }
 
-    private boolean cameBy(SinkRecord record) {
+    private boolean wasForwardedByBridge(SinkRecord record) {
         String bridge = settings.text(Remote.BRIDGE);
         return !bridge.isEmpty()
                 && record.headers().stream()

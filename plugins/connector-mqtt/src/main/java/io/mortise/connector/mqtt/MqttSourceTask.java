@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Keeps a session on the remote broker, and acknowledges messages after they are committed. */
 final class MqttSourceTask implements SourceTask {
-    private static final int MOST = 1_000;
+    private static final int MAX_MESSAGES = 1_000;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
     private static final long WAIT_MILLIS = 500;
 
@@ -72,7 +72,7 @@ final class MqttSourceTask implements SourceTask {
             var options = new MqttConnectionOptions();
             options.setCleanStart(false);
             options.setSessionExpiryInterval(settings.integer(MqttSource.EXPIRY));
-            options.setReceiveMaximum(MOST);
+            options.setReceiveMaximum(MAX_MESSAGES);
             Remote.connect(opened.client, settings, options);
             String filter = settings.text(Remote.REMOTE) + settings.text(MqttSource.FILTER);
             var subscription =
@@ -105,7 +105,7 @@ final class MqttSourceTask implements SourceTask {
         }
         polled.clear();
         polled.add(first);
-        open.arrived.drainTo(polled, MOST - 1);
+        open.arrived.drainTo(polled, MAX_MESSAGES - 1);
         open.room.release(polled.stream().mapToInt(Arrived::bytes).sum());
         for (Arrived each : polled) {
             if (!isOurs(each.message())) {
@@ -204,7 +204,7 @@ final class MqttSourceTask implements SourceTask {
     /** One client connection and the messages that it has received but that are not yet polled. */
     private static final class Connection implements MqttCallback {
         final MqttAsyncClient client;
-        final BlockingQueue<Arrived> arrived = new ArrayBlockingQueue<>(2 * MOST);
+        final BlockingQueue<Arrived> arrived = new ArrayBlockingQueue<>(2 * MAX_MESSAGES);
         final Semaphore room = new Semaphore(MAX_QUEUED_BYTES);
         volatile @Nullable String lost;
         volatile boolean closed;

@@ -21,7 +21,7 @@ final class PropertyMapping {
     private static final String ESCAPE = "user.";
 
     /** Reserved record header names. A User Property with such a name is escaped. */
-    private static final Pattern TAKEN =
+    private static final Pattern RESERVED_NAMES =
             Pattern.compile("(user\\.)*(content-type|reply-to|correlation-id|m\\..*)");
 
     private PropertyMapping() {}
@@ -39,7 +39,7 @@ final class PropertyMapping {
         }
         for (UserProperty property : properties.getUserProperties()) {
             String name = property.getKey();
-            add(headers, TAKEN.matcher(name).matches() ? ESCAPE + name : name, property.getValue());
+            add(headers, RESERVED_NAMES.matcher(name).matches() ? ESCAPE + name : name, property.getValue());
         }
         return headers;
     }
@@ -68,7 +68,7 @@ final class PropertyMapping {
             } else if (text == null || !MqttStrings.isText(name)) {
                 unsupported.handle(name, "is not valid MQTT text");
             } else if (!setText(properties, name, text)) {
-                boolean escaped = name.startsWith(ESCAPE) && TAKEN.matcher(name).matches();
+                boolean escaped = name.startsWith(ESCAPE) && RESERVED_NAMES.matcher(name).matches();
                 user.add(new UserProperty(escaped ? name.substring(ESCAPE.length()) : name, text));
             }
         }

@@ -32,13 +32,13 @@ final class Remote {
     /** The User Property and record header that names the bridge that forwarded a message. */
     static final String CARRIED = "mortise-bridge";
 
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = 20;
 
     /**
      * The Reason Codes of permanent failures: bad user name or password, not authorized, bad
      * authentication method and packet too large.
      */
-    private static final Set<Integer> LASTING = Set.of(0x86, 0x87, 0x8C, 0x95, 4, 5);
+    private static final Set<Integer> PERMANENT_CODES = Set.of(0x86, 0x87, 0x8C, 0x95, 4, 5);
 
     private Remote() {}
 
@@ -71,7 +71,7 @@ final class Remote {
     static MqttProperties connect(
             MqttAsyncClient client, Settings settings, MqttConnectionOptions options)
             throws MqttException {
-        options.setConnectionTimeout(PATIENCE_SECONDS);
+        options.setConnectionTimeout(TIMEOUT_SECONDS);
         options.setKeepAliveInterval(30);
         options.setAutomaticReconnect(false);
         if (TrustedCertificates.isSet(settings)) {
@@ -84,7 +84,7 @@ final class Remote {
             options.setPassword(settings.text("password").getBytes(UTF_8));
         }
         IMqttToken token = client.connect(options);
-        token.waitForCompletion(PATIENCE_SECONDS * 1_000L);
+        token.waitForCompletion(TIMEOUT_SECONDS * 1_000L);
         return token.getResponseProperties();
     }
 
@@ -95,7 +95,7 @@ final class Remote {
      * @return the Reason Code if it indicates a failure (MQTT 5.0, 2.4), otherwise 0
      */
     static int refusal(IMqttToken token) throws MqttException {
-        token.waitForCompletion(PATIENCE_SECONDS * 1_000L);
+        token.waitForCompletion(TIMEOUT_SECONDS * 1_000L);
         int[] codes = token.getReasonCodes();
         return codes == null
                 ? 0
@@ -144,7 +144,7 @@ final class Remote {
         String message =
                 "the other MQTT broker: "
                         + (cause.getMessage() == null ? failure : cause).getMessage();
-        return LASTING.contains(failure.getReasonCode())
+        return PERMANENT_CODES.contains(failure.getReasonCode())
                 ? new IllegalStateException(message, failure)
                 : new RetriableException(message, failure);
     }

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
 /** Connection settings, client helpers and error classification for Pulsar. */
 final class Connection {
     private static final String GROUP = "Connection";
-    private static final int PATIENCE_SECONDS = 20;
+    private static final int TIMEOUT_SECONDS = 20;
 
     private Connection() {}
 
@@ -62,9 +62,9 @@ final class Connection {
         ClientBuilder builder =
                 PulsarClient.builder()
                         .serviceUrl(settings.text("service.url"))
-                        .operationTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
-                        .lookupTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
-                        .connectionTimeout(PATIENCE_SECONDS / 2, TimeUnit.SECONDS)
+                        .operationTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .lookupTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .connectionTimeout(TIMEOUT_SECONDS / 2, TimeUnit.SECONDS)
                         .enableTlsHostnameVerification(true)
                         .ioThreads(1)
                         .listenerThreads(1);
@@ -108,11 +108,11 @@ final class Connection {
     static <T> T answer(String what, Future<T> future)
             throws RetriableException, InterruptedException {
         try {
-            return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw translated(what, e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
-            throw new RetriableException(what + ": no answer in " + PATIENCE_SECONDS + " s", e);
+            throw new RetriableException(what + ": no answer in " + TIMEOUT_SECONDS + " s", e);
         }
     }
 

@@ -111,7 +111,7 @@ final class RecordLines implements ObjectFormat {
             }
             return line.toByteArray();
         } catch (IOException | NumberFormatException malformed) {
-            throw RecordValues.noJson(malformed);
+            throw RecordValues.invalidJson(malformed);
         }
     }
 

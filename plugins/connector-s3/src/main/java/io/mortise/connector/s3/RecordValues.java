@@ -48,7 +48,7 @@ final class RecordValues {
                 new SignedZeroParser(StrictUtf8.parser(READER.getFactory(), bytes(record)))) {
             value = READER.readTree(parser);
         } catch (IOException | NumberFormatException malformed) {
-            throw noJson(malformed);
+            throw invalidJson(malformed);
         }
         return requireObject(value);
     }
@@ -64,7 +64,7 @@ final class RecordValues {
      * Creates the rejection for an unparsable value. The cause need not be a JSON parse error:
      * binary values may fail as UTF-32, and huge exponents as numbers.
      */
-    static RecordMappingException noJson(Exception failure) {
+    static RecordMappingException invalidJson(Exception failure) {
         String why =
                 failure instanceof JsonProcessingException parsing
                         ? parsing.getOriginalMessage()

@@ -50,7 +50,7 @@ public final class AvroFormat implements RecordFormat {
         return new Converter() {
             @Override
             public byte[] toJson(byte[] bytes) {
-                ByteBuffer value = prefix.behind(bytes);
+                ByteBuffer value = prefix.stripPrefix(bytes);
                 try {
                     return FormatJson.write(new AvroDecoder(value).all(schema));
                 } catch (IllegalArgumentException e) {

@@ -62,7 +62,7 @@ public final class ProtobufFormat implements RecordFormat {
         return new Converter() {
             @Override
             public byte[] toJson(byte[] bytes) {
-                var value = prefix.behind(bytes);
+                var value = prefix.stripPrefix(bytes);
                 if (prefix.expected()) {
                     MessageIndexes.check(type, value);
                 }

@@ -50,7 +50,7 @@ public final class JsonSchemaFormat implements RecordFormat {
         return new Converter() {
             @Override
             public byte[] toJson(byte[] bytes) {
-                ByteBuffer value = prefix.behind(bytes);
+                ByteBuffer value = prefix.stripPrefix(bytes);
                 byte[] json = new byte[value.remaining()];
                 value.get(json);
                 try {

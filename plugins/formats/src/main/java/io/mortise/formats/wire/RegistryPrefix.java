@@ -45,7 +45,7 @@ public final class RegistryPrefix {
      *
      * @throws IllegalArgumentException if the prefix is missing or has another schema ID
      */
-    public ByteBuffer behind(byte[] bytes) {
+    public ByteBuffer stripPrefix(byte[] bytes) {
         if (!expected()) {
             return ByteBuffer.wrap(bytes);
         }

@@ -146,7 +146,7 @@ public final class Failures {
         int left = 20;
         for (Throwable cause = failure; cause != null && left-- > 0; cause = cause.getCause()) {
             deepest = cause;
-            retriable |= passing(cause);
+            retriable |= isTransient(cause);
             String text = String.valueOf(cause.getMessage());
             if (isLongInterval(cause)) {
                 known = LONG_INTERVAL;
@@ -170,7 +170,7 @@ public final class Failures {
     }
 
     /** Returns true if the failure is transient, because the database is unavailable or busy. */
-    private static boolean passing(Throwable cause) {
+    private static boolean isTransient(Throwable cause) {
         if (cause instanceof SQLException database) {
             String state = database.getSQLState();
             return state != null

@@ -48,7 +48,7 @@ public final class PostgresPositions {
     }
 
     /** Returns the position after a record, or null if it was emitted before the restart. */
-    public @Nullable Map<String, ?> behind(SourceRecord record) {
+    public @Nullable Map<String, ?> positionAfter(SourceRecord record) {
         Map<String, ?> offset = record.sourceOffset();
         // Snapshot rows have no LSN of their own: an interrupted snapshot starts again.
         boolean copied =

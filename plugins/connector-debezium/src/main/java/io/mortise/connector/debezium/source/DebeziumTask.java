@@ -87,7 +87,7 @@ final class DebeziumTask implements SourceTask {
             journal = Journals.lend(context.journal("schema-history"));
             settings.put(JournalSchemaHistory.JOURNAL, journal);
         }
-        inside(
+        withLoader(
                 () -> {
                     if (database == Database.POSTGRESQL) {
                         Publications.prepare(settings, this::report);
@@ -160,7 +160,7 @@ final class DebeziumTask implements SourceTask {
     @Override
     public List<SourceRecord> poll() throws Exception {
         List<org.apache.kafka.connect.source.SourceRecord> found =
-                inside(
+                withLoader(
                         () -> {
                             checkPublication();
                             var polled = task.poll();
@@ -177,7 +177,7 @@ final class DebeziumTask implements SourceTask {
         List<SourceRecord> records = new ArrayList<>();
         for (var record : postgres == null ? changes.after(found) : found) {
             Map<String, ?> offset =
-                    postgres == null ? record.sourceOffset() : postgres.behind(record);
+                    postgres == null ? record.sourceOffset() : postgres.positionAfter(record);
             if (offset != null) {
                 String partition = OffsetText.of(record.sourcePartition());
                 var position = new SourcePosition(partition, OffsetText.of(offset));
@@ -241,7 +241,7 @@ final class DebeziumTask implements SourceTask {
         Map<String, String> last = new HashMap<>();
         records.forEach(it -> last.put(it.position().partition(), it.position().offset()));
         last.forEach((partition, offset) -> keep(partition, OffsetText.parse(offset)));
-        inside(
+        withLoader(
                 () -> {
                     task.commit();
                     return null;
@@ -271,7 +271,7 @@ final class DebeziumTask implements SourceTask {
         stop();
     }
 
-    private <T> T inside(Callable<T> call) throws Exception {
+    private <T> T withLoader(Callable<T> call) throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);

@@ -39,13 +39,13 @@ class PostgresPositionsTest {
             var before = new PostgresPositions(copied);
             Map<String, ?> position = copied;
             for (int i = 0; i < stop; i++) {
-                position = before.behind(row(PLACES[i]));
+                position = before.positionAfter(row(PLACES[i]));
             }
             var kept = new HashMap<String, Object>(position);
             var after = new PostgresPositions(kept);
             long more =
                     behind(PostgresPositions.forDebezium(kept)).stream()
-                            .filter(it -> after.behind(it) != null)
+                            .filter(it -> after.positionAfter(it) != null)
                             .count();
             assertThat(stop + more)
                     .as("rows when it stops after %d", stop)
@@ -58,7 +58,7 @@ class PostgresPositionsTest {
     void skipsNothingElseIfTheRowsAreGone() {
         var positions =
                 new PostgresPositions(Map.of("lsn", 10L, "brought_lsn", 20L, "brought", 2L));
-        assertThat(positions.behind(row(30))).isNotNull();
-        assertThat(positions.behind(row(40))).isNotNull();
+        assertThat(positions.positionAfter(row(30))).isNotNull();
+        assertThat(positions.positionAfter(row(40))).isNotNull();
     }
 }

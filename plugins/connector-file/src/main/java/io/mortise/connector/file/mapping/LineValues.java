@@ -120,7 +120,7 @@ public final class LineValues {
      *
      * @param continued whether this line continues the previous one
      */
-    public boolean goesOn(String line, boolean continued) {
+    public boolean continuesOnNextLine(String line, boolean continued) {
         return format.equals("csv") && csv.isOpen(line, continued);
     }
 

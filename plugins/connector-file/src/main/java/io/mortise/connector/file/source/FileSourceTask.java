@@ -4,8 +4,8 @@ package io.mortise.connector.file.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.connector.file.source.LineReader.UnfitFileException;
-import io.mortise.connector.file.source.LineReader.UnfitLineException;
+import io.mortise.connector.file.source.LineReader.InvalidFileException;
+import io.mortise.connector.file.source.LineReader.InvalidLineException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RetriableException;
@@ -51,7 +51,7 @@ public final class FileSourceTask implements SourceTask {
     private long skippedBytes;
 
     /** The positions after skipped lines that no record has reported yet, by file name. */
-    private final Map<String, SourcePosition> untold = new HashMap<>();
+    private final Map<String, SourcePosition> unreportedPositions = new HashMap<>();
 
     /** A failure to throw once the records that precede it have been returned. */
     private @Nullable RefusedException failure;
@@ -100,8 +100,8 @@ public final class FileSourceTask implements SourceTask {
 
     @Override
     public List<SourcePosition> positions() {
-        List<SourcePosition> moved = List.copyOf(untold.values());
-        untold.clear();
+        List<SourcePosition> moved = List.copyOf(unreportedPositions.values());
+        unreportedPositions.clear();
         return moved;
     }
 
@@ -119,7 +119,7 @@ public final class FileSourceTask implements SourceTask {
                 byte[] value;
                 try {
                     value = next(path);
-                } catch (UnfitFileException e) {
+                } catch (InvalidFileException e) {
                     failure =
                             new RefusedException(
                                     Reason.INVALID_CONFIG, String.valueOf(e.getMessage()));
@@ -153,10 +153,10 @@ public final class FileSourceTask implements SourceTask {
                 byte[] value = file.next();
                 if (value != null) {
                     places.put(nameOf(path), file.place());
-                    untold.remove(nameOf(path));
+                    unreportedPositions.remove(nameOf(path));
                     return value;
                 }
-            } catch (UnfitLineException unfit) {
+            } catch (InvalidLineException unfit) {
                 if (!tolerant) {
                     String what =
                             "%s, before byte %d: %s"
@@ -167,7 +167,7 @@ public final class FileSourceTask implements SourceTask {
                 skip(path, file.place(), unfit);
                 continue;
             }
-            if (file.isAt(path) && !file.isCut()) {
+            if (file.isAt(path) && !file.isTruncated()) {
                 warnIfStalled(path, file);
                 return null;
             }
@@ -188,10 +188,10 @@ public final class FileSourceTask implements SourceTask {
         }
     }
 
-    private void skip(Path path, FilePosition place, UnfitLineException unfit) {
+    private void skip(Path path, FilePosition place, InvalidLineException unfit) {
         String name = nameOf(path);
         places.put(name, place);
-        untold.put(name, new SourcePosition(name, place.offset()));
+        unreportedPositions.put(name, new SourcePosition(name, place.offset()));
         byte[] line = unfit.line().getBytes(UTF_8);
         skippedBytes += line.length;
         skipped.add(new Skipped(record(path, line), false, String.valueOf(unfit.getMessage())));
@@ -199,7 +199,7 @@ public final class FileSourceTask implements SourceTask {
 
     /** Handles the end of a file that was renamed, replaced, deleted or truncated. */
     private void advance(Path path, TailedFile file) throws IOException {
-        Path renamed = file.isCut() ? null : file.place().find(path.getParent());
+        Path renamed = file.isTruncated() ? null : file.place().find(path.getParent());
         if (renamed != null && !file.isRenamed()) {
             file.markRenamed();
             return;
@@ -255,7 +255,7 @@ public final class FileSourceTask implements SourceTask {
         }
         open.clear();
         places.clear();
-        untold.clear();
+        unreportedPositions.clear();
         failure = null;
     }
 

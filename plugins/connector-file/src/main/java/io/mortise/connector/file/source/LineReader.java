@@ -66,7 +66,7 @@ final class LineReader implements AutoCloseable {
             Charset marked = markedAs(mark);
             boolean wide = charset.name().startsWith("UTF-16");
             if (marked != null && wide != marked.name().startsWith("UTF-16")) {
-                throw new UnfitFileException(
+                throw new InvalidFileException(
                         path
                                 + " is in "
                                 + marked
@@ -182,7 +182,7 @@ final class LineReader implements AutoCloseable {
         while (true) {
             int end = lineBreak(from);
             if (end > longest) {
-                throw new UnfitLineException(
+                throw new InvalidLineException(
                         "the line is longer than " + longest + " bytes", cut(end, unit));
             }
             if (end >= 0) {
@@ -198,7 +198,7 @@ final class LineReader implements AutoCloseable {
                 from = 0;
             } else if (tooLong) {
                 pass();
-                throw new UnfitLineException("the line is longer than " + longest + " bytes", "");
+                throw new InvalidLineException("the line is longer than " + longest + " bytes", "");
             } else {
                 return last && buffer.hasRemaining() ? cut(buffer.remaining(), 0) : null;
             }
@@ -278,12 +278,12 @@ final class LineReader implements AutoCloseable {
     }
 
     /** Thrown for a line that cannot become a record. The reader is positioned after that line. */
-    static final class UnfitLineException extends IOException {
+    static final class InvalidLineException extends IOException {
         private static final long serialVersionUID = 1L;
 
         private final String line;
 
-        UnfitLineException(String message, String line) {
+        InvalidLineException(String message, String line) {
             super(message);
             this.line = line;
         }
@@ -295,10 +295,10 @@ final class LineReader implements AutoCloseable {
     }
 
     /** Thrown if a file cannot be read with the configured settings. */
-    static final class UnfitFileException extends IOException {
+    static final class InvalidFileException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        UnfitFileException(String message) {
+        InvalidFileException(String message) {
             super(message);
         }
     }

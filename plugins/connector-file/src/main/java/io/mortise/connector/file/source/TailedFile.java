@@ -4,8 +4,8 @@ package io.mortise.connector.file.source;
 
 import io.mortise.connector.file.mapping.LineValues;
 import io.mortise.connector.file.source.LineReader.Mark;
-import io.mortise.connector.file.source.LineReader.UnfitFileException;
-import io.mortise.connector.file.source.LineReader.UnfitLineException;
+import io.mortise.connector.file.source.LineReader.InvalidFileException;
+import io.mortise.connector.file.source.LineReader.InvalidLineException;
 import io.mortise.spi.connector.Settings;
 
 import org.jspecify.annotations.Nullable;
@@ -95,8 +95,8 @@ final class TailedFile implements AutoCloseable {
                     values.header(row);
                 }
             }
-        } catch (UnfitLineException | IllegalArgumentException e) {
-            throw new UnfitFileException("cannot read the header of " + path + ": " + e.getMessage());
+        } catch (InvalidLineException | IllegalArgumentException e) {
+            throw new InvalidFileException("cannot read the header of " + path + ": " + e.getMessage());
         }
         if (resume.bytes() > lines.position()) {
             lines.moveTo(resume);
@@ -142,7 +142,7 @@ final class TailedFile implements AutoCloseable {
     }
 
     /** Returns true if the file was truncated to before the read position. */
-    boolean isCut() throws IOException {
+    boolean isTruncated() throws IOException {
         return lines.size() < lines.position();
     }
 
@@ -186,7 +186,7 @@ final class TailedFile implements AutoCloseable {
                     return value;
                 }
             } catch (IllegalArgumentException e) {
-                throw new UnfitLineException(String.valueOf(e.getMessage()), row);
+                throw new InvalidLineException(String.valueOf(e.getMessage()), row);
             }
         }
         return null;
@@ -201,11 +201,11 @@ final class TailedFile implements AutoCloseable {
             start = lines.mark();
             row = lines.next(complete);
         } while (row != null && values.isBlank(row));
-        if (row != null && values.goesOn(row, false)) {
+        if (row != null && values.continuesOnNextLine(row, false)) {
             row = continued(row, start);
         }
         if (row != null && lines.malformedLines() > malformed) {
-            throw new UnfitLineException(
+            throw new InvalidLineException(
                     "the line is not valid "
                             + lines.charset()
                             + ": set charset to the file's encoding, such as windows-1252",
@@ -229,7 +229,7 @@ final class TailedFile implements AutoCloseable {
             String more = lines.next(complete);
             while (more != null && lines.position() - start.bytes() <= longest) {
                 whole.append(more);
-                if (!values.goesOn(more, true)) {
+                if (!values.continuesOnNextLine(more, true)) {
                     return whole.toString();
                 }
                 whole.append(lines.terminator());
@@ -239,11 +239,11 @@ final class TailedFile implements AutoCloseable {
                 lines.moveTo(start);
                 return null;
             }
-        } catch (UnfitLineException tooLong) {
+        } catch (InvalidLineException tooLong) {
             // The oversized line is read again after the first line has been rejected.
         }
         lines.moveTo(second);
-        throw new UnfitLineException(why, first);
+        throw new InvalidLineException(why, first);
     }
 
     @Override

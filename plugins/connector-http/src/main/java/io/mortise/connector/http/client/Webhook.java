@@ -81,7 +81,7 @@ public final class Webhook implements AutoCloseable {
      * @throws IOException if no response was received
      * @throws DeniedAddressException if the address is denied; nothing was sent
      */
-    public Answer send(String id, Map<String, String> headers, byte[] body)
+    public WebhookResponse send(String id, Map<String, String> headers, byte[] body)
             throws IOException, InterruptedException, DeniedAddressException {
         HttpRequest.Builder request =
                 request(settings)
@@ -103,7 +103,7 @@ public final class Webhook implements AutoCloseable {
      * Tests the connection with an OPTIONS request, which has no side effects. Many servers do not
      * support the method, but still respond.
      */
-    public Answer reach() throws IOException, InterruptedException, DeniedAddressException {
+    public WebhookResponse reach() throws IOException, InterruptedException, DeniedAddressException {
         HttpRequest request =
                 request(settings)
                         .timeout(timeout)
@@ -113,14 +113,14 @@ public final class Webhook implements AutoCloseable {
     }
 
     /** Sends a request, and masks the credentials in the response, as some servers echo them. */
-    private Answer answer(HttpRequest request, long nowMillis)
+    private WebhookResponse answer(HttpRequest request, long nowMillis)
             throws IOException, InterruptedException, DeniedAddressException {
-        Answer answer = Answer.of(exchange(request), Instant.ofEpochMilli(nowMillis));
+        WebhookResponse answer = WebhookResponse.of(exchange(request), Instant.ofEpochMilli(nowMillis));
         String credentials = settings.text("authorization");
         String token = credentials.substring(credentials.lastIndexOf(' ') + 1);
         return token.isEmpty()
                 ? answer
-                : new Answer(
+                : new WebhookResponse(
                         answer.meaning(),
                         answer.waitMillis(),
                         answer.text().replace(credentials, HIDDEN).replace(token, HIDDEN));

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http.sink;
 
-import io.mortise.connector.http.client.Answer;
+import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.connector.http.client.Signature;
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.spi.connector.Guarantee;
@@ -102,8 +102,8 @@ public final class HttpSink implements SinkConnector {
     @Override
     public void test(TaskContext context) throws Exception {
         try (var webhook = new Webhook(context)) {
-            Answer answer = webhook.reach();
-            if (answer.meaning() == Answer.Meaning.LATER) {
+            WebhookResponse answer = webhook.reach();
+            if (answer.meaning() == WebhookResponse.Meaning.LATER) {
                 throw new RetriableException(answer.text(), null);
             }
         } catch (IOException unreachable) {

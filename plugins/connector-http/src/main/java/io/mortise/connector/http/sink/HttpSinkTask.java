@@ -4,7 +4,7 @@ package io.mortise.connector.http.sink;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.mortise.connector.http.client.Answer;
+import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.connector.http.client.Webhook;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -106,7 +106,7 @@ final class HttpSinkTask implements SinkTask {
                                 first.offset());
         boolean alone = records.size() == 1;
         Map<String, String> headers = alone ? about(first) : Map.of();
-        Answer answer;
+        WebhookResponse answer;
         try {
             answer = open().send(alone ? id : id + "-" + records.size(), headers, body.of(records));
         } catch (ProtocolException garbage) {

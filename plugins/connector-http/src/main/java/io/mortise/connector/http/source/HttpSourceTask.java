@@ -34,11 +34,11 @@ final class HttpSourceTask implements SourceTask {
 
     private final TaskContext context;
     private final Semaphore room = new Semaphore(MAX_WAITING_BYTES);
-    private final LinkedBlockingQueue<Posted.Part> waiting =
+    private final LinkedBlockingQueue<PendingRequest.Part> waiting =
             new LinkedBlockingQueue<>(2 * MAX_AT_ONCE);
 
     /** The records that poll has returned and that are not committed yet. */
-    private final Deque<Posted.Part> handedOver = new ArrayDeque<>();
+    private final Deque<PendingRequest.Part> handedOver = new ArrayDeque<>();
 
     private @Nullable HttpServer server;
 
@@ -52,7 +52,7 @@ final class HttpSourceTask implements SourceTask {
             return;
         }
         var address = HttpSource.address(context.settings());
-        var requests = new Requests(context, room, waiting);
+        var requests = new RequestHandler(context, room, waiting);
         try {
             HttpServer open = HttpServer.create(address, 0);
             open.setExecutor(context.plugin().scheduler()::execute);
@@ -67,14 +67,14 @@ final class HttpSourceTask implements SourceTask {
 
     @Override
     public List<SourceRecord> poll() throws InterruptedException {
-        Posted.Part first = waiting.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        PendingRequest.Part first = waiting.poll(WAIT_MILLIS, TimeUnit.MILLISECONDS);
         if (first == null) {
             return List.of();
         }
-        List<Posted.Part> parts = new ArrayList<>(List.of(first));
+        List<PendingRequest.Part> parts = new ArrayList<>(List.of(first));
         waiting.drainTo(parts, MAX_AT_ONCE - 1);
         handedOver.addAll(parts);
-        return parts.stream().map(Posted.Part::record).toList();
+        return parts.stream().map(PendingRequest.Part::record).toList();
     }
 
     @Override
@@ -90,9 +90,9 @@ final class HttpSourceTask implements SourceTask {
         HttpServer open = server;
         if (open != null) {
             server = null;
-            handedOver.forEach(Posted.Part::lost);
+            handedOver.forEach(PendingRequest.Part::lost);
             handedOver.clear();
-            waiting.forEach(Posted.Part::lost);
+            waiting.forEach(PendingRequest.Part::lost);
             waiting.clear();
             open.stop(STOP_SECONDS);
         }

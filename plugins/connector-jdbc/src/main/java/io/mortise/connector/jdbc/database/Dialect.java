@@ -135,7 +135,7 @@ public abstract class Dialect {
     }
 
     /** Returns the number of parameters in {@link #equal}. All of them take the same value. */
-    public int marksOfEqual(Column column) {
+    public int equalityParameterCount(Column column) {
         return 1;
     }
 
@@ -144,7 +144,7 @@ public abstract class Dialect {
     }
 
     /** Returns true if one upsert statement may contain the same key twice. */
-    public abstract boolean takesKeyTwice();
+    public abstract boolean allowsDuplicateKeysInStatement();
 
     /**
      * Returns true if the driver sends the statements of a batch without waiting for each result.
@@ -177,7 +177,7 @@ public abstract class Dialect {
     public void checkDeferred(Connection connection) throws SQLException {}
 
     /** Returns the maximum size of a statement in bytes. */
-    public abstract long longestStatement(Connection connection) throws SQLException;
+    public abstract long maxStatementBytes(Connection connection) throws SQLException;
 
     /** Returns the statement that creates the table {@code mortise_offsets}. */
     abstract String createPositions();

@@ -408,12 +408,12 @@ final class MySql extends Dialect {
     }
 
     @Override
-    public int marksOfEqual(Column column) {
+    public int equalityParameterCount(Column column) {
         return column.kind() == Kind.TEXT ? 2 : 1;
     }
 
     @Override
-    public boolean takesKeyTwice() {
+    public boolean allowsDuplicateKeysInStatement() {
         return true;
     }
 
@@ -482,7 +482,7 @@ final class MySql extends Dialect {
     }
 
     @Override
-    public long longestStatement(Connection connection) throws SQLException {
+    public long maxStatementBytes(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT @@max_allowed_packet")) {
             return row.next() ? row.getLong(1) : Integer.MAX_VALUE;

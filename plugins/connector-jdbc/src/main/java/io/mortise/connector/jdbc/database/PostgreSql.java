@@ -250,7 +250,7 @@ final class PostgreSql extends Dialect {
     }
 
     @Override
-    public boolean takesKeyTwice() {
+    public boolean allowsDuplicateKeysInStatement() {
         return false;
     }
 
@@ -314,7 +314,7 @@ final class PostgreSql extends Dialect {
 
     /** A message of PostgreSQL's protocol is limited to 1 GB. */
     @Override
-    public long longestStatement(Connection connection) {
+    public long maxStatementBytes(Connection connection) {
         return 1_000_000_000;
     }
 

@@ -58,14 +58,14 @@ public final class Table {
      * Returns the index of a column in {@link #columns}, or -1 if there is none. Without an exact
      * match, case is ignored if that is unambiguous, because databases change the case of names.
      */
-    public int place(String column) {
+    public int columnIndex(String column) {
         Integer place = places.get(column);
         return place != null ? place : folded.getOrDefault(column.toLowerCase(Locale.ROOT), -1);
     }
 
     /** Returns the column with the given name, or null if there is none. */
     public @Nullable Column column(String column) {
-        int place = place(column);
+        int place = columnIndex(column);
         return place < 0 ? null : columns.get(place);
     }
 

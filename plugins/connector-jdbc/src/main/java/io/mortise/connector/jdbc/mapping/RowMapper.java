@@ -84,7 +84,7 @@ public final class RowMapper {
                 set(
                         found,
                         given,
-                        table.place(part.getKey()),
+                        table.columnIndex(part.getKey()),
                         part.getValue(),
                         document.type(part.getKey()));
             }
@@ -103,7 +103,7 @@ public final class RowMapper {
         }
         clearAbsent(document, found, given);
         for (String name : document.unchanged()) {
-            if (table.place(name) >= 0) {
+            if (table.columnIndex(name) >= 0) {
                 return update(document, found, given);
             }
         }
@@ -132,13 +132,13 @@ public final class RowMapper {
     private void clearAbsent(Document document, @Nullable Object[] found, BitSet given)
             throws RecordMappingException {
         for (String name : document.types().removed()) {
-            int place = table.place(name);
+            int place = table.columnIndex(name);
             if (settings.upsert() && place >= 0 && !given.get(place)) {
                 set(found, given, place, NullNode.getInstance(), null);
             }
         }
         if (settings.clearMissingFields()) {
-            List<Integer> unchanged = document.unchanged().stream().map(table::place).toList();
+            List<Integer> unchanged = document.unchanged().stream().map(table::columnIndex).toList();
             for (int i = given.nextClearBit(0); i < found.length; i = given.nextClearBit(i + 1)) {
                 Column column = table.columns().get(i);
                 if (!column.filledIn() && !unchanged.contains(i)) {
@@ -160,7 +160,7 @@ public final class RowMapper {
             JsonNode value,
             @Nullable FieldType type)
             throws RecordMappingException {
-        int place = table.place(name);
+        int place = table.columnIndex(name);
         if (place < 0) {
             boolean untyped =
                     value.isNull() && (settings.createTables() || settings.evolveTables());
@@ -190,7 +190,7 @@ public final class RowMapper {
                             + "; use insert.mode=upsert, or set REPLICA IDENTITY FULL on the source"
                             + " table");
         }
-        List<Integer> keyPlaces = keys.stream().map(table::place).toList();
+        List<Integer> keyPlaces = keys.stream().map(table::columnIndex).toList();
         List<Integer> places =
                 Stream.concat(
                                 given.stream().boxed().filter(it -> !keyPlaces.contains(it)),
@@ -233,7 +233,7 @@ public final class RowMapper {
         return new Row(
                 record,
                 deletion,
-                keys.stream().map(name -> found[table.place(name)]).toList(),
+                keys.stream().map(name -> found[table.columnIndex(name)]).toList(),
                 key);
     }
 
@@ -241,7 +241,7 @@ public final class RowMapper {
     private List<Object> key(@Nullable Object[] found) throws RecordMappingException {
         List<Object> key = new ArrayList<>(keys.size());
         for (String name : keys) {
-            Object part = found[table.place(name)];
+            Object part = found[table.columnIndex(name)];
             if (part == null) {
                 throw new RecordMappingException(
                         "'" + name + "' of pk.fields is missing in the " + where() + ", or null");

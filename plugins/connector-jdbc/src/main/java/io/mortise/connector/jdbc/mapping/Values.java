@@ -33,7 +33,7 @@ final class Values {
     private static final int SIGNED_LONG_BITS = 63;
 
     private final boolean round;
-    private final Moments moments;
+    private final TemporalValues moments;
 
     /**
      * Creates a converter.
@@ -43,7 +43,7 @@ final class Values {
      */
     Values(boolean round, ZoneId zone) {
         this.round = round;
-        this.moments = new Moments(round, zone);
+        this.moments = new TemporalValues(round, zone);
     }
 
     /** Converts one value; null for JSON null. */
@@ -74,7 +74,7 @@ final class Values {
                             unicode(
                                     column,
                                     declared == FieldType.Kind.DURATION
-                                            ? Moments.withoutZone(plain(value))
+                                            ? TemporalValues.withoutZone(plain(value))
                                             : plain(value)),
                             round);
         };

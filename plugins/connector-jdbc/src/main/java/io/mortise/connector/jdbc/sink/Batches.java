@@ -139,7 +139,7 @@ final class Batches {
             try {
                 return mapper.map(document);
             } catch (RecordMappingException e) {
-                if (renewed.add(topic) && tables.renew(topic)) { // the table has been altered
+                if (renewed.add(topic) && tables.reload(topic)) { // the table has been altered
                     return row(document);
                 }
                 throw e;
@@ -170,7 +170,7 @@ final class Batches {
                 if (deferred) {
                     database.dialect().checkDeferred(connection);
                 }
-                boolean all = divide(rows);
+                boolean all = bisect(rows);
                 LOG.debug("Bisected a batch to find the rejected rows; reached its end: {}", all);
             }
         }
@@ -180,7 +180,7 @@ final class Batches {
          *
          * @return false if a row was rejected and errors are not tolerated; no later row is written
          */
-        private boolean divide(List<Row> some) throws SQLException {
+        private boolean bisect(List<Row> some) throws SQLException {
             Savepoint start = connection.setSavepoint();
             try {
                 writer.write(some);
@@ -199,7 +199,7 @@ final class Batches {
                 }
             }
             int half = some.size() / 2;
-            return divide(some.subList(0, half)) && divide(some.subList(half, some.size()));
+            return bisect(some.subList(0, half)) && bisect(some.subList(half, some.size()));
         }
 
         void commit(Rejections rejections) throws SQLException, RejectedRecordException {

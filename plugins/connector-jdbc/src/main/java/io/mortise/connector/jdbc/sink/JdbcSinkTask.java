@@ -51,7 +51,7 @@ public final class JdbcSinkTask implements SinkTask {
         try {
             var positions = new Positions(database, context.qualifiedName(), context.epoch());
             positions.prepare();
-            Map<SinkPartition, Long> next = positions.take(partitions);
+            Map<SinkPartition, Long> next = positions.claim(partitions);
             var tables = new Tables(database, settings);
             if (!context.transformed()) { // transforms may route records to other tables
                 for (SinkPartition partition : partitions) {
@@ -60,7 +60,7 @@ public final class JdbcSinkTask implements SinkTask {
             }
             var writer =
                     new RowWriter(
-                            database, database.dialect().longestStatement(database.connection()));
+                            database, database.dialect().maxStatementBytes(database.connection()));
             open =
                     new Open(
                             database,

@@ -113,7 +113,7 @@ final class RowWriter {
     }
 
     private boolean repeatsKey(List<Row> rows) {
-        if (dialect.takesKeyTwice()) {
+        if (dialect.allowsDuplicateKeysInStatement()) {
             return false;
         }
         Set<List<Object>> seen = new HashSet<>();
@@ -156,7 +156,7 @@ final class RowWriter {
         int mark = first;
         for (int i = 0; i < shape.columns().size(); i++) {
             Column column = shape.columns().get(i);
-            int marks = i >= shape.firstCondition() ? dialect.marksOfEqual(column) : 1;
+            int marks = i >= shape.firstCondition() ? dialect.equalityParameterCount(column) : 1;
             for (int repeated = 0; repeated < marks; repeated++) {
                 dialect.bind(statement, mark++, column, row.values().get(i));
             }

@@ -100,7 +100,7 @@ final class Tables {
      *
      * @return true if the table's columns have changed
      */
-    boolean renew(String topic) throws SQLException {
+    boolean reload(String topic) throws SQLException {
         RowMapper mapper = mappers.get(topic);
         Table now = database.describe(settings.tableFor(topic));
         if (now == null || (mapper != null && mapper.table().columns().equals(now.columns()))) {

@@ -160,7 +160,7 @@ final class TableReader {
     private String sql(boolean waits) {
         List<String> conditions = new ArrayList<>();
         if (!position.isEmpty()) {
-            conditions.add(behind());
+            conditions.add(afterPositionCondition());
         }
         if (waits) {
             conditions.add(dialect.quoted(order.getFirst().name()) + " <= ?");
@@ -187,7 +187,7 @@ final class TableReader {
      * Returns the condition for rows after the position, as {@code (a > ? OR a = ? AND b > ?)}.
      * Databases use an index for this form, unlike for {@code (a, b) > (?, ?)}.
      */
-    private String behind() {
+    private String afterPositionCondition() {
         List<String> parts = new ArrayList<>();
         StringBuilder equal = new StringBuilder();
         for (Column column : order) {

@@ -33,7 +33,7 @@ final class Archive {
         this.into = into;
     }
 
-    static boolean isOne(Path file) {
+    static boolean isArchive(Path file) {
         String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
         return name.endsWith(".zip") || isTar(name);
     }

@@ -156,7 +156,7 @@ public final class ConnectPlugin {
     }
 
     private void close() {
-        LoaderTraces.remove(loader);
+        LoaderCleanup.remove(loader);
         try {
             loader.close();
         } catch (IOException failed) {

@@ -100,7 +100,7 @@ public final class PluginFolders implements AutoCloseable {
 
     /** Scans the folders and returns the latest version of each connector class. */
     public synchronized List<Found> connectors() {
-        look();
+        scan();
         Map<String, Found> found = new LinkedHashMap<>();
         for (ConnectPlugin plugin : plugins()) {
             for (Class<? extends Connector> type : plugin.connectors()) {
@@ -136,12 +136,12 @@ public final class PluginFolders implements AutoCloseable {
                 .toList();
     }
 
-    private void look() {
+    private void scan() {
         Set<Path> present = new HashSet<>();
         for (Path folder : folders) {
             for (Path file : below(folder)) {
                 present.add(file);
-                look(file);
+                scan(file);
             }
         }
         for (Path gone : places.keySet().stream().filter(it -> !present.contains(it)).toList()) {
@@ -160,7 +160,7 @@ public final class PluginFolders implements AutoCloseable {
         }
     }
 
-    private void look(Path file) {
+    private void scan(Path file) {
         Place known = places.get(file);
         try {
             String mark = mark(file);
@@ -200,7 +200,7 @@ public final class PluginFolders implements AutoCloseable {
     }
 
     private static void copyJars(Path file, Path into) throws IOException {
-        if (Archive.isOne(file)) {
+        if (Archive.isArchive(file)) {
             Archive.unpack(file, into);
             return;
         }

@@ -58,17 +58,17 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         if (refused) {
             ReferenceCountUtil.release(message);
         } else if (message instanceof HttpRequest request) {
-            judge(context, request);
+            authenticate(context, request);
         } else {
             context.fireChannelRead(message);
         }
     }
 
-    private void judge(ChannelHandlerContext context, HttpRequest request) {
+    private void authenticate(ChannelHandlerContext context, HttpRequest request) {
         caller = null;
         String shown = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
         if (shown.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            judge(context, request, null, shown.substring(BEARER.length()));
+            authenticate(context, request, null, shown.substring(BEARER.length()));
             return;
         }
         String pair = shown.regionMatches(true, 0, BASIC, 0, BASIC.length()) ? decoded(shown) : "";
@@ -76,7 +76,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         if (colon < 0) {
             refuse(context);
         } else {
-            judge(context, request, pair.substring(0, colon), pair.substring(colon + 1));
+            authenticate(context, request, pair.substring(0, colon), pair.substring(colon + 1));
         }
     }
 
@@ -89,7 +89,7 @@ final class CallerGate extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void judge(
+    private void authenticate(
             ChannelHandlerContext context,
             HttpRequest request,
             @Nullable String user,

@@ -92,7 +92,7 @@ final class PositionAnswers {
             }
         }
         call.broker().send("PATCH", at(defined), Map.of(POSITIONS, positions));
-        return told();
+        return alteredResponse();
     }
 
     private static String kept(JsonNode object) {
@@ -107,10 +107,10 @@ final class PositionAnswers {
 
     static Answer reset(Call call, Defined defined) {
         call.broker().send("DELETE", at(defined), null);
-        return told();
+        return alteredResponse();
     }
 
-    private static Answer told() {
+    private static Answer alteredResponse() {
         return Answer.ok(Map.of("message", "The offsets for this connector have been altered"));
     }
 }

@@ -73,7 +73,7 @@ final class ErrantRecords implements ErrantRecordReporter {
     }
 
     synchronized Future<Void> add(SinkRecord record, Throwable error) {
-        records.add(new RejectedRecord(record, Failures.plain(error)));
+        records.add(new RejectedRecord(record, Failures.describe(error)));
         return report;
     }
 

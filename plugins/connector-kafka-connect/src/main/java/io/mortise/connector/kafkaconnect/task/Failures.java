@@ -31,17 +31,17 @@ final class Failures {
      * or the external system is unavailable. Any other failure of the connector is wrapped with the
      * messages of its causes.
      */
-    static Exception told(Throwable thrown) {
+    static Exception translate(Throwable thrown) {
         return switch (thrown) {
             case RefusedException refused -> refused;
             case RetriableException retriable -> retriable;
             case RejectedRecordException rejected -> rejected;
             case InterruptedException interrupted -> interrupted;
             case org.apache.kafka.common.errors.RetriableException retriable ->
-                    new RetriableException(plain(retriable), retriable);
+                    new RetriableException(describe(retriable), retriable);
             case org.apache.kafka.connect.errors.RetriableException retriable ->
-                    new RetriableException(plain(retriable), retriable);
-            case Exception away when isAway(away) -> new RetriableException(plain(away), away);
+                    new RetriableException(describe(retriable), retriable);
+            case Exception away when isUnavailable(away) -> new RetriableException(describe(away), away);
             default -> new TaskFailedException(thrown);
         };
     }
@@ -50,7 +50,7 @@ final class Failures {
      * Returns true if the external system is unavailable. Many connectors fail in that case, and
      * Kafka Connect requires a manual restart.
      */
-    private static boolean isAway(Throwable thrown) {
+    private static boolean isUnavailable(Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof HttpTimeoutException
                     || cause instanceof org.apache.kafka.common.errors.RetriableException
@@ -58,11 +58,11 @@ final class Failures {
                     || cause instanceof SQLTransientException
                     || cause instanceof SQLRecoverableException
                     || MongoFailures.isPassing(cause)
-                    || cause instanceof SQLException refused && isAway(refused.getSQLState())) {
+                    || cause instanceof SQLException refused && isUnavailable(refused.getSQLState())) {
                 return true;
             }
         }
-        return isPassing(thrown);
+        return isTransient(thrown);
     }
 
     /**
@@ -70,7 +70,7 @@ final class Failures {
      * schema registry, and not because of the record. An EOFException does not count, because here
      * it means a truncated record.
      */
-    static boolean isPassing(Throwable thrown) {
+    static boolean isTransient(Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof SocketException
                     || cause instanceof SocketTimeoutException
@@ -83,12 +83,12 @@ final class Failures {
     }
 
     /** Returns true for SQLSTATE class 08 (connection errors) and PostgreSQL's 57P (shutdown). */
-    private static boolean isAway(@Nullable String sqlState) {
+    private static boolean isUnavailable(@Nullable String sqlState) {
         return sqlState != null && (sqlState.startsWith("08") || sqlState.startsWith("57P"));
     }
 
     /** Joins the messages of an exception and its causes, without repetitions. */
-    static String plain(Throwable thrown) {
+    static String describe(Throwable thrown) {
         List<String> said = new ArrayList<>();
         Throwable cause = thrown;
         while (cause != null && said.size() < MAX_CAUSES) {
@@ -115,7 +115,7 @@ final class Failures {
         private static final long serialVersionUID = 1L;
 
         TaskFailedException(Throwable cause) {
-            super(plain(cause), cause);
+            super(describe(cause), cause);
         }
 
         @Override

@@ -23,7 +23,7 @@ public final class HostedSinkTask implements SinkTask {
     private final TaskContext context;
     private final long commitMillis;
     private @Nullable PluginCalls calls;
-    private @Nullable Workbench<org.apache.kafka.connect.sink.SinkRecord> bench;
+    private @Nullable TaskResources<org.apache.kafka.connect.sink.SinkRecord> bench;
     private @Nullable SinkRun run;
 
     /** The offsets that the task asked to seek to, which are applied at the next start. */
@@ -62,8 +62,8 @@ public final class HostedSinkTask implements SinkTask {
 
     private SinkRun begin(List<SinkPartition> partitions)
             throws ReflectiveOperationException, InterruptedException {
-        Workbench<org.apache.kafka.connect.sink.SinkRecord> opened =
-                Workbench.open(definition, connectors, context, new Offsets(Map.of()));
+        TaskResources<org.apache.kafka.connect.sink.SinkRecord> opened =
+                TaskResources.open(definition, connectors, context, new Offsets(Map.of()));
         bench = opened;
         Map<String, String> config = opened.connector().taskConfig(context.index());
         if (config == null) {

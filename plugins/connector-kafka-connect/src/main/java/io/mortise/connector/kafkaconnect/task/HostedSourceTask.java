@@ -55,7 +55,7 @@ public final class HostedSourceTask implements SourceTask {
     private @Nullable Exception fault;
 
     private @Nullable PluginCalls calls;
-    private @Nullable Workbench<org.apache.kafka.connect.source.SourceRecord> bench;
+    private @Nullable TaskResources<org.apache.kafka.connect.source.SourceRecord> bench;
     private @Nullable Run run;
 
     public HostedSourceTask(
@@ -71,7 +71,7 @@ public final class HostedSourceTask implements SourceTask {
 
     /** The state of the task between start and stop. */
     private final class Run implements SourceTaskContext {
-        private final Workbench<org.apache.kafka.connect.source.SourceRecord> bench;
+        private final TaskResources<org.apache.kafka.connect.source.SourceRecord> bench;
         private final Offsets offsets;
         private final Map<String, String> config;
 
@@ -79,7 +79,7 @@ public final class HostedSourceTask implements SourceTask {
         private final org.apache.kafka.connect.source.@Nullable SourceTask task;
 
         Run(
-                Workbench<org.apache.kafka.connect.source.SourceRecord> bench,
+                TaskResources<org.apache.kafka.connect.source.SourceRecord> bench,
                 Offsets offsets,
                 @Nullable Map<String, String> config)
                 throws ReflectiveOperationException {
@@ -138,8 +138,8 @@ public final class HostedSourceTask implements SourceTask {
     }
 
     private void begin(Offsets offsets) throws ReflectiveOperationException, InterruptedException {
-        Workbench<org.apache.kafka.connect.source.SourceRecord> opened =
-                Workbench.open(definition, connectors, context, offsets);
+        TaskResources<org.apache.kafka.connect.source.SourceRecord> opened =
+                TaskResources.open(definition, connectors, context, offsets);
         bench = opened;
         Run starting = new Run(opened, offsets, opened.connector().taskConfig(context.index()));
         run = starting;
@@ -175,7 +175,7 @@ public final class HostedSourceTask implements SourceTask {
         Exception met = fault;
         if (met != null) {
             fault = null;
-            throw Failures.told(met);
+            throw Failures.translate(met);
         }
         if (!polled.ready().isEmpty()) {
             // All records were dropped, and their positions have been committed by now.
@@ -243,7 +243,7 @@ public final class HostedSourceTask implements SourceTask {
                             : running.bench.converters().fromConnect(transformed, position);
             return new Polled(given, record, position);
         } catch (RuntimeException unconvertible) {
-            if (!tolerant || Failures.isPassing(unconvertible)) {
+            if (!tolerant || Failures.isTransient(unconvertible)) {
                 throw unconvertible;
             }
             var told =
@@ -255,7 +255,7 @@ public final class HostedSourceTask implements SourceTask {
                             text(given.value()),
                             List.of(),
                             position);
-            skipped.add(new Skipped(told, inTransform, Failures.plain(unconvertible)));
+            skipped.add(new Skipped(told, inTransform, Failures.describe(unconvertible)));
             return new Polled(given, null, position);
         }
     }

@@ -29,7 +29,7 @@ final class PluginCalls implements AutoCloseable {
         try {
             return definition.plugin().call(work);
         } catch (Exception | Error thrown) {
-            throw Failures.told(thrown);
+            throw Failures.translate(thrown);
         }
     }
 

@@ -44,11 +44,11 @@ final class SinkRun {
 
     private static final long RETRY_MILLIS = 100;
 
-    private final Workbench<SinkRecord> bench;
+    private final TaskResources<SinkRecord> bench;
     private final Clock clock;
     private final SinkTask task;
     private final Collection<TopicPartition> assigned;
-    private final SinkSurroundings surroundings;
+    private final HostedSinkTaskContext surroundings;
     private final ErrantRecords unfit = new ErrantRecords();
     private final boolean tolerant;
     private final long commitNanos;
@@ -76,7 +76,7 @@ final class SinkRun {
     private boolean closed;
 
     SinkRun(
-            Workbench<SinkRecord> bench,
+            TaskResources<SinkRecord> bench,
             Map<String, String> config,
             Collection<TopicPartition> assigned,
             long commitMillis,
@@ -94,7 +94,7 @@ final class SinkRun {
                         ? new GroupMember(bench.definition(), assigned)
                         : null;
         this.surroundings =
-                new SinkSurroundings(
+                new HostedSinkTaskContext(
                         config, assigned, tolerant ? unfit : null, bench.parts().metrics(), member);
         this.writesAtOnce = inherits("preCommit") && inherits("flush");
     }
@@ -141,11 +141,11 @@ final class SinkRun {
             try {
                 convert(record, batch);
             } catch (RuntimeException unconvertible) {
-                if (Failures.isPassing(unconvertible)) {
+                if (Failures.isTransient(unconvertible)) {
                     throw unconvertible;
                 }
                 if (!tolerant) {
-                    stopped = new RejectedRecord(record, Failures.plain(unconvertible));
+                    stopped = new RejectedRecord(record, Failures.describe(unconvertible));
                     break;
                 }
                 unfit.add(record, unconvertible);
@@ -204,7 +204,7 @@ final class SinkRun {
             if (!first && now.isEmpty()) {
                 TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
             }
-            putPatiently(now);
+            putWithRetries(now);
             waiting = later;
             first = false;
         }
@@ -214,7 +214,7 @@ final class SinkRun {
         return new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
     }
 
-    private void putPatiently(List<SinkRecord> records) throws InterruptedException {
+    private void putWithRetries(List<SinkRecord> records) throws InterruptedException {
         long begun = clock.nanoTime();
         while (true) {
             try {
@@ -238,7 +238,7 @@ final class SinkRun {
     Map<TopicPartition, Long> flush(boolean last) throws Exception {
         bench.connector().check();
         if (idle && !last) {
-            putPatiently(List.of()); // lets buffering sinks check their flush timers
+            putWithRetries(List.of()); // lets buffering sinks check their flush timers
         }
         idle = true;
         boolean asked = surroundings.takeCommitRequest();

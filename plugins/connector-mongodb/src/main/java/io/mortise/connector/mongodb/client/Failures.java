@@ -59,7 +59,7 @@ public final class Failures {
     }
 
     /** Returns true if a change stream cannot resume because its position is not in the oplog. */
-    public static boolean forgotten(MongoException failure) {
+    public static boolean isHistoryLost(MongoException failure) {
         return FORGOTTEN.contains(failure.getCode());
     }
 
@@ -82,7 +82,7 @@ public final class Failures {
         if (failure instanceof MongoSecurityException) {
             return failure.getCause() instanceof MongoSocketException;
         }
-        if (failure instanceof MongoBulkWriteException bulk && passing(bulk)) {
+        if (failure instanceof MongoBulkWriteException bulk && isTransient(bulk)) {
             return true;
         }
         return failure instanceof MongoSocketException
@@ -98,7 +98,7 @@ public final class Failures {
     }
 
     /** Returns true if a write failed because of a transient server condition, not a document. */
-    public static boolean passing(MongoBulkWriteException failure) {
+    public static boolean isTransient(MongoBulkWriteException failure) {
         return failure.getWriteErrors().stream().anyMatch(it -> PASSING.contains(it.getCode()));
     }
 

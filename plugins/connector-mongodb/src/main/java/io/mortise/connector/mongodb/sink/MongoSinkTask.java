@@ -82,7 +82,7 @@ final class MongoSinkTask implements SinkTask {
                     most = Math.min(2 * most, writes.size());
                     to = Math.min(from + most, writes.size());
                 } catch (RefusedWriteException e) {
-                    to = from + mend(writes.subList(from, to), e);
+                    to = from + resolveRejectedWrite(writes.subList(from, to), e);
                     most = AFTER_A_REFUSAL; // more rejections are likely
                 } catch (MongoException | BsonMaximumSizeExceededException e) {
                     if (!Failures.tooLarge(e)) {
@@ -126,7 +126,7 @@ final class MongoSinkTask implements SinkTask {
      * @return how many writes to send next: all after a fallback, otherwise those up to and
      *     including the rejected one
      */
-    private int mend(List<Write> writes, RefusedWriteException refused) {
+    private int resolveRejectedWrite(List<Write> writes, RefusedWriteException refused) {
         Write write = writes.get(refused.index);
         if (refused.duplicate && write.again() != null) {
             writes.replaceAll(Write::repeated);
@@ -174,7 +174,7 @@ final class MongoSinkTask implements SinkTask {
             throws RefusedWriteException {
         SinkDatabase open = open();
         var told = new AtomicBoolean(rejected.isEmpty()); // a transaction may be tried again
-        open.together(
+        open.runInTransaction(
                 last,
                 session -> {
                     open.write(session, writes);

@@ -90,7 +90,7 @@ final class SinkDatabase implements AutoCloseable {
      * @param last whether the commit must be durable; if false, a durable transaction must follow
      *     before the records are acknowledged
      */
-    void together(boolean last, Work work) throws RefusedWriteException {
+    void runInTransaction(boolean last, Work work) throws RefusedWriteException {
         if (session == null) {
             work.run(null);
             return;
@@ -175,7 +175,7 @@ final class SinkDatabase implements AutoCloseable {
         try {
             return in == null ? collection.bulkWrite(models) : collection.bulkWrite(in, models);
         } catch (MongoBulkWriteException e) {
-            if (e.getWriteErrors().isEmpty() || Failures.passing(e) || Failures.tooLarge(e)) {
+            if (e.getWriteErrors().isEmpty() || Failures.isTransient(e) || Failures.tooLarge(e)) {
                 throw e;
             }
             BulkWriteError error = e.getWriteErrors().getFirst();

@@ -37,7 +37,7 @@ final class Copy implements AutoCloseable {
     private final ClientSession session;
     private final Settings settings;
     private final Deque<Namespace> left = new ArrayDeque<>();
-    private @Nullable BsonValue behind;
+    private @Nullable BsonValue resumeAfterId;
     private @Nullable MongoCursor<RawBsonDocument> cursor;
 
     private record Namespace(String database, String collection) implements Comparable<Namespace> {
@@ -79,7 +79,7 @@ final class Copy implements AutoCloseable {
                     new Namespace(
                             last.getString("db").getValue(), last.getString("coll").getValue());
             left.removeIf(it -> it.compareTo(at) < 0);
-            behind = at.equals(left.peek()) ? last.get("id") : null;
+            resumeAfterId = at.equals(left.peek()) ? last.get("id") : null;
         }
     }
 
@@ -109,14 +109,14 @@ final class Copy implements AutoCloseable {
             }
             close();
             left.remove();
-            behind = null;
+            resumeAfterId = null;
         }
         return null;
     }
 
     private MongoCursor<RawBsonDocument> open(Namespace namespace) {
         List<BsonDocument> pipeline = new ArrayList<>();
-        if (behind != null) { // $gt compares values of different types only inside $expr
+        if (resumeAfterId != null) { // $gt compares values of different types only inside $expr
             pipeline.add(
                     stage(
                             "$match",
@@ -127,7 +127,7 @@ final class Copy implements AutoCloseable {
                                             new BsonArray(
                                                     List.of(
                                                             new BsonString("$_id"),
-                                                            stage("$literal", behind)))))));
+                                                            stage("$literal", resumeAfterId)))))));
         }
         pipeline.add(stage("$sort", new BsonDocument("_id", new BsonInt32(1))));
         var id = new BsonString("$_id");

@@ -46,7 +46,7 @@ final class MongoSourceTask implements SourceTask {
     private @Nullable Changes changes;
 
     /** The resume token that {@link #positions} last reported, at the time {@link #toldAt}. */
-    private @Nullable BsonDocument told;
+    private @Nullable BsonDocument lastReportedToken;
 
     private long toldAt;
 
@@ -130,16 +130,16 @@ final class MongoSourceTask implements SourceTask {
     public List<SourcePosition> positions() {
         BsonDocument token = changes == null || copy != null ? null : changes.token();
         long now = context.plugin().clock().nanoTime();
-        if (token == null || token.equals(told) || told != null && now - toldAt < IDLE_NANOS) {
+        if (token == null || token.equals(lastReportedToken) || lastReportedToken != null && now - toldAt < IDLE_NANOS) {
             return List.of();
         }
-        told = token;
+        lastReportedToken = token;
         toldAt = now;
         return List.of(position(changes, null));
     }
 
     private RetriableException translated(MongoException failure) {
-        if (Failures.forgotten(failure)) {
+        if (Failures.isHistoryLost(failure)) {
             throw new RefusedException(
                     Reason.OFFSET_OUT_OF_RANGE,
                     "MongoDB's oplog no longer reaches back to where this connector stopped, so"
@@ -176,7 +176,7 @@ final class MongoSourceTask implements SourceTask {
             client.close();
             client = null;
         }
-        told = null;
+        lastReportedToken = null;
     }
 
     @Override

@@ -125,11 +125,11 @@ final class OpenSearchSinkTask implements SinkTask {
         }
         List<Integer> again = new ArrayList<>();
         for (int i = 0; i < which.size(); i++) {
-            Verdict verdict = Verdict.of(answer.body().path("items").path(i));
+            BulkItemResult verdict = BulkItemResult.of(answer.body().path("items").path(i));
             int place = which.get(i);
-            if (verdict.kind() == Verdict.Kind.UNFIT) {
+            if (verdict.kind() == BulkItemResult.Kind.UNFIT) {
                 actions.set(place, actions.get(place).refused(verdict.why()));
-            } else if (verdict.kind() == Verdict.Kind.BUSY) {
+            } else if (verdict.kind() == BulkItemResult.Kind.BUSY) {
                 busy = verdict.why();
                 again.add(place);
             }

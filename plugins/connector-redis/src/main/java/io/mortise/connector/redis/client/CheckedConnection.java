@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  */
 final class CheckedConnection extends Connection {
     private static final int LONGEST_LINE = 16 << 10;
-    private static final int DEEPEST = 16;
+    private static final int MAX_DEPTH = 16;
     private static final long MAX_REPLY_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
     /** The estimated memory of an element of an array, without its content. */
@@ -83,7 +83,7 @@ final class CheckedConnection extends Connection {
 
     private static @Nullable List<@Nullable Object> array(
             RedisInputStream in, int length, int depth, Budget budget) {
-        if (depth == DEEPEST) {
+        if (depth == MAX_DEPTH) {
             throw garbage();
         }
         List<@Nullable Object> elements = new ArrayList<>();

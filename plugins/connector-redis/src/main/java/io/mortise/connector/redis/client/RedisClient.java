@@ -52,7 +52,7 @@ public final class RedisClient implements AutoCloseable {
     private static final int MAX_POLL_BYTES = 4 << 20;
 
     /** The prefixes of transient Redis errors. */
-    private static final Set<String> PASSING =
+    private static final Set<String> TRANSIENT_ERRORS =
             Set.of(
                     "LOADING",
                     "MASTERDOWN",
@@ -220,7 +220,7 @@ public final class RedisClient implements AutoCloseable {
         String text = String.valueOf(failure.getMessage());
         String message = what + ": " + text;
         if (failure instanceof JedisConnectionException
-                || PASSING.contains(text.split(" ", 2)[0])) {
+                || TRANSIENT_ERRORS.contains(text.split(" ", 2)[0])) {
             return new RetriableException(message, failure);
         }
         throw new RefusedException(Reason.INVALID_CONFIG, message);

@@ -47,12 +47,12 @@ final class StreamTask implements SourceTask {
      * The last id read from each stream. In a group, this is the last redelivered id, or {@link
      * #NEW} once all pending entries have been read.
      */
-    private final Map<String, String> behind = new LinkedHashMap<>();
+    private final Map<String, String> lastReadIds = new LinkedHashMap<>();
 
     private Map<String, String> committed = Map.of();
 
     /** The start positions that have not yet been reported to the broker, by stream. */
-    private final Map<String, String> untold = new LinkedHashMap<>();
+    private final Map<String, String> unreportedPositions = new LinkedHashMap<>();
 
     private @Nullable RedisClient client;
 
@@ -71,19 +71,19 @@ final class StreamTask implements SourceTask {
         RedisClient opened = RedisClient.open(context);
         client = opened;
         committed = Map.copyOf(positions);
-        behind.clear();
-        untold.clear();
+        lastReadIds.clear();
+        unreportedPositions.clear();
         for (String stream : settings.list(SourceSettings.STREAMS)) {
             String last = positions.get(stream);
             if (last == null) {
                 last = latest ? lastEntry(opened, stream) : BEGINNING;
-                untold.put(stream, last);
+                unreportedPositions.put(stream, last);
             }
             if (!group.isEmpty()) {
                 join(opened, stream, last);
                 last = BEGINNING;
             }
-            behind.put(stream, last);
+            lastReadIds.put(stream, last);
         }
     }
 
@@ -117,7 +117,7 @@ final class StreamTask implements SourceTask {
         if (open == null) {
             throw new IllegalStateException("poll before start");
         }
-        if (latest && !untold.isEmpty()) {
+        if (latest && !unreportedPositions.isEmpty()) {
             return List.of(); // positions() is called only after an empty poll
         }
         List<?> streams = (List<?>) read(open);
@@ -127,7 +127,7 @@ final class StreamTask implements SourceTask {
             String name = text(stream.getFirst());
             List<?> entries = (List<?>) stream.get(1);
             if (entries.isEmpty()) {
-                behind.put(name, NEW); // all pending entries have been read
+                lastReadIds.put(name, NEW); // all pending entries have been read
             }
             for (Object entry : entries) {
                 add(open, name, (List<?>) entry, records);
@@ -144,8 +144,8 @@ final class StreamTask implements SourceTask {
         }
         arguments.addAll(List.of(bytes("COUNT"), bytes(count)));
         arguments.addAll(List.of(bytes("BLOCK"), bytes(WAIT_MILLIS), bytes("STREAMS")));
-        behind.keySet().forEach(name -> arguments.add(bytes(name)));
-        behind.values().forEach(id -> arguments.add(bytes(id)));
+        lastReadIds.keySet().forEach(name -> arguments.add(bytes(name)));
+        lastReadIds.values().forEach(id -> arguments.add(bytes(id)));
         try {
             Object reply =
                     open.ask(
@@ -164,8 +164,8 @@ final class StreamTask implements SourceTask {
     private void add(RedisClient open, String stream, List<?> entry, List<SourceRecord> records)
             throws RetriableException {
         String id = text(entry.getFirst());
-        if (!NEW.equals(behind.get(stream))) {
-            behind.put(stream, id);
+        if (!NEW.equals(lastReadIds.get(stream))) {
+            lastReadIds.put(stream, id);
         }
         String done = committed.get(stream);
         boolean deleted = entry.get(1) == null;
@@ -173,7 +173,7 @@ final class StreamTask implements SourceTask {
             open.ask(Command.XACK, bytes(stream), bytes(group), bytes(id));
             return;
         }
-        untold.remove(stream);
+        unreportedPositions.remove(stream);
         List<Header> headers = new ArrayList<>();
         byte[] value = Entry.value((List<?>) entry.get(1), headers);
         records.add(
@@ -204,8 +204,8 @@ final class StreamTask implements SourceTask {
     @Override
     public List<SourcePosition> positions() {
         List<SourcePosition> first = new ArrayList<>();
-        untold.forEach((stream, id) -> first.add(new SourcePosition(stream, id)));
-        untold.clear();
+        unreportedPositions.forEach((stream, id) -> first.add(new SourcePosition(stream, id)));
+        unreportedPositions.clear();
         return first;
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The context of a sink task. Thread-safe. It extends Kafka's worker class only for sinks that
  * extract the consumer from it, and uses no inherited behaviour.
  */
-final class SinkSurroundings extends WorkerSinkTaskContext {
+final class HostedSinkTaskContext extends WorkerSinkTaskContext {
     private final Map<String, String> config;
     private final Set<TopicPartition> assigned;
     private final @Nullable ErrantRecordReporter reporter;
@@ -36,7 +36,7 @@ final class SinkSurroundings extends WorkerSinkTaskContext {
      *
      * @param reporter the reporter of errant records, or null if such a record fails the task
      */
-    SinkSurroundings(
+    HostedSinkTaskContext(
             Map<String, String> config,
             Collection<TopicPartition> assigned,
             @Nullable ErrantRecordReporter reporter,

@@ -28,7 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Converts ISO 8601 dates and times to a format that all supported databases accept. */
-final class Moments {
+final class TemporalValues {
     private static final DateTimeFormatter READ =
             new DateTimeFormatterBuilder()
                     .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
@@ -67,7 +67,7 @@ final class Moments {
     private final boolean round;
     private final ZoneId zone;
 
-    Moments(boolean round, ZoneId zone) {
+    TemporalValues(boolean round, ZoneId zone) {
         this.round = round;
         this.zone = zone;
     }

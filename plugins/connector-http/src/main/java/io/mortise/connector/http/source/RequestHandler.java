@@ -31,14 +31,14 @@ import java.util.regex.Pattern;
  * Handles HTTP requests: queues their records, blocks until they are durable, and responds.
  * Thread-safe.
  */
-final class Requests {
+final class RequestHandler {
     private static final long PATIENCE_SECONDS = 30;
     private static final int NO_BODY = -1;
     private static final Pattern LINE_END = Pattern.compile("\r?\n");
 
     private final Settings settings;
     private final Semaphore room;
-    private final BlockingQueue<Posted.Part> waiting;
+    private final BlockingQueue<PendingRequest.Part> waiting;
     private final Scheduler scheduler;
     private final int mostBytes;
 
@@ -48,7 +48,7 @@ final class Requests {
      * @param room limits the total size of pending bodies, with one permit per byte
      * @param waiting receives the records to write
      */
-    Requests(TaskContext context, Semaphore room, BlockingQueue<Posted.Part> waiting) {
+    RequestHandler(TaskContext context, Semaphore room, BlockingQueue<PendingRequest.Part> waiting) {
         this.settings = context.settings();
         this.scheduler = context.plugin().scheduler();
         this.room = room;
@@ -138,7 +138,7 @@ final class Requests {
 
     /** Queues the records of a body, and returns true once all of them are durable. */
     private boolean store(Headers headers, byte[] body) {
-        var posted = new Posted();
+        var posted = new PendingRequest();
         byte[] key = key(headers);
         boolean durable = false;
         try {

@@ -14,7 +14,7 @@ import org.apache.kafka.connect.connector.ConnectRecord;
  *
  * @param <R> the type of sink or source record
  */
-record Workbench<R extends ConnectRecord<R>>(
+record TaskResources<R extends ConnectRecord<R>>(
         Definition definition,
         RunningConnectors.Share share,
         Parts parts,
@@ -26,7 +26,7 @@ record Workbench<R extends ConnectRecord<R>>(
      * Creates the resources. As for every call, the context class loader must be the plugin's
      * loader.
      */
-    static <R extends ConnectRecord<R>> Workbench<R> open(
+    static <R extends ConnectRecord<R>> TaskResources<R> open(
             Definition definition,
             RunningConnectors connectors,
             TaskContext context,
@@ -35,7 +35,7 @@ record Workbench<R extends ConnectRecord<R>>(
         var parts = new Parts(definition.plugin(), definition.others(), definition.config());
         RunningConnectors.Share share = connectors.join(definition, context.epoch());
         try {
-            return new Workbench<R>(
+            return new TaskResources<R>(
                     definition,
                     share,
                     parts,

@@ -19,14 +19,14 @@ import javax.management.ObjectName;
  * Removes the references that would keep a plugin's class loader alive: JDBC drivers, MBeans,
  * caches and threads.
  */
-final class LoaderTraces {
-    private static final Logger LOG = LoggerFactory.getLogger(LoaderTraces.class);
+final class LoaderCleanup {
+    private static final Logger LOG = LoggerFactory.getLogger(LoaderCleanup.class);
     private static final int LOOKS = 300;
     private static final long LOOK_MILLIS = 10;
     private static final String MYSQL_CLEANER =
             "com.mysql.cj.jdbc.AbandonedConnectionCleanupThread";
 
-    private LoaderTraces() {}
+    private LoaderCleanup() {}
 
     static void remove(PluginLoader loader) {
         removeDrivers(loader);

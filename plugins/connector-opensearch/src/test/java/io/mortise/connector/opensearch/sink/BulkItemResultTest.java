@@ -12,21 +12,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 
-class VerdictTest {
+class BulkItemResultTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "7", "{}", "{\"index\": {}}", "{\"index\": {\"status\": \"fine\"}}"})
     void aDocumentWithoutAStatusIsSentAgain(String item) throws IOException {
-        assertThat(Verdict.of(new ObjectMapper().readTree(item)).kind())
-                .isEqualTo(Verdict.Kind.BUSY);
+        assertThat(BulkItemResult.of(new ObjectMapper().readTree(item)).kind())
+                .isEqualTo(BulkItemResult.Kind.BUSY);
     }
 
     @ParameterizedTest
     @CsvSource({"update,BUSY", "index,DONE", "create,DONE"})
-    void aConflictIsARepeatUnlessItIsOfAnUpdate(String action, Verdict.Kind kind)
+    void aConflictIsARepeatUnlessItIsOfAnUpdate(String action, BulkItemResult.Kind kind)
             throws IOException {
         String item = "{\"" + action + "\": {\"status\": 409}}";
-        assertThat(Verdict.of(new ObjectMapper().readTree(item)).kind()).isEqualTo(kind);
+        assertThat(BulkItemResult.of(new ObjectMapper().readTree(item)).kind()).isEqualTo(kind);
     }
 
     @ParameterizedTest
@@ -38,13 +38,13 @@ class VerdictTest {
         "illegal_argument_exception,Document contains an immense term,UNFIT",
         "document_parsing_exception,failed to parse,UNFIT"
     })
-    void onlyErrorsOfTheDocumentRejectIt(String type, String reason, Verdict.Kind kind) {
+    void onlyErrorsOfTheDocumentRejectIt(String type, String reason, BulkItemResult.Kind kind) {
         var item = new ObjectMapper().createObjectNode();
         item.putObject("index")
                 .put("status", 400)
                 .putObject("error")
                 .put("type", type)
                 .put("reason", reason);
-        assertThat(Verdict.of(item).kind()).isEqualTo(kind);
+        assertThat(BulkItemResult.of(item).kind()).isEqualTo(kind);
     }
 }

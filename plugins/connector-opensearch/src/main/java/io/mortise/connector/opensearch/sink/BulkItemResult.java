@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  *
  * @param why the reason why it was not written; empty if it was written or a newer version exists
  */
-record Verdict(Kind kind, String why) {
+record BulkItemResult(Kind kind, String why) {
     enum Kind {
         DONE,
         /** A temporary failure. The document is sent again. */
@@ -47,25 +47,25 @@ record Verdict(Kind kind, String why) {
      *
      * @throws RefusedException if no document can be written until an operator intervenes
      */
-    static Verdict of(JsonNode item) {
+    static BulkItemResult of(JsonNode item) {
         JsonNode result = item.isEmpty() ? item : item.elements().next();
         int status = result.path("status").asInt();
         if (status < 200) {
-            return new Verdict(Kind.BUSY, "the bulk response has no status for a document");
+            return new BulkItemResult(Kind.BUSY, "the bulk response has no status for a document");
         }
         if (status == CONFLICT && item.has("update")) { // unversioned, so it was not applied
-            return new Verdict(Kind.BUSY, "another client is updating the same document");
+            return new BulkItemResult(Kind.BUSY, "another client is updating the same document");
         }
         JsonNode error = result.path("error");
         String reason = error.path("reason").asText();
         if (status == CONFLICT && isFromOtherPartition(reason)) {
-            return new Verdict(
+            return new BulkItemResult(
                     Kind.UNFIT,
                     "the document has a higher version from another partition or"
                             + " topic; set write.method=upsert if keys move between partitions");
         }
         if (status < 300 || status == CONFLICT || status == 404 && error.isMissingNode()) {
-            return new Verdict(Kind.DONE, "");
+            return new BulkItemResult(Kind.DONE, "");
         }
         String type = error.path("type").asText();
         String why = status + " " + type + ": " + reason;
@@ -74,14 +74,14 @@ record Verdict(Kind kind, String why) {
             why += ": " + cause.asText();
         }
         if (status == 429 || status >= 500 || type.equals("cluster_block_exception")) {
-            return new Verdict(Kind.BUSY, why);
+            return new BulkItemResult(Kind.BUSY, why);
         }
         if (status == 401 || status == 403 || type.equals("index_not_found_exception")) {
             throw new RefusedException(Reason.INVALID_CONFIG, "the cluster refuses the write: " + why);
         }
         boolean invalid =
                 DOCUMENT_ERROR.matcher(type).find() && !CLUSTER_STATE.matcher(reason).lookingAt();
-        return new Verdict(invalid ? Kind.UNFIT : Kind.BUSY, why);
+        return new BulkItemResult(invalid ? Kind.UNFIT : Kind.BUSY, why);
     }
 
     private static boolean isFromOtherPartition(String conflict) {

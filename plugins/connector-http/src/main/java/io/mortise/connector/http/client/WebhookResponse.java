@@ -16,7 +16,7 @@ import java.time.format.DateTimeParseException;
  * @param waitMillis the delay that the server requests with Retry-After, or 0
  * @param text a description for error messages, with the status code and the start of the body
  */
-public record Answer(Meaning meaning, long waitMillis, String text) {
+public record WebhookResponse(Meaning meaning, long waitMillis, String text) {
     private static final int SHOWN = 200;
     private static final long LONGEST_WAIT_MILLIS = 3_600_000;
 
@@ -31,7 +31,7 @@ public record Answer(Meaning meaning, long waitMillis, String text) {
         MISCONFIGURED
     }
 
-    static Answer of(HttpResponse<byte[]> response, Instant now) {
+    static WebhookResponse of(HttpResponse<byte[]> response, Instant now) {
         int status = response.statusCode();
         String body = new String(response.body(), UTF_8).replaceAll("\\s+", " ").strip();
         String text =
@@ -46,7 +46,7 @@ public record Answer(Meaning meaning, long waitMillis, String text) {
                                 : ": " + body.substring(0, Math.min(SHOWN, body.length())));
         long wait =
                 response.headers().firstValue("retry-after").map(it -> wait(it, now)).orElse(0L);
-        return new Answer(meaning(status), wait, text);
+        return new WebhookResponse(meaning(status), wait, text);
     }
 
     private static Meaning meaning(int status) {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tracks the records of one request, which may span several commits. Thread-safe. */
-final class Posted {
+final class PendingRequest {
     /** The number of uncommitted records, plus one until the last record is added. */
     private final AtomicInteger missing = new AtomicInteger(1);
 
@@ -37,7 +37,7 @@ final class Posted {
     }
 
     /** A record of the request. */
-    record Part(Posted request, SourceRecord record) {
+    record Part(PendingRequest request, SourceRecord record) {
         void committed() {
             request.countDown();
         }

@@ -3,8 +3,8 @@
 
 package io.mortise.simulation;
 
-import io.mortise.kernel.delivery.PublishSequence;
-import io.mortise.kernel.delivery.PublishingClient;
+import io.mortise.kernel.delivery.append.PublishSequence;
+import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.spi.Registration;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;

@@ -5,11 +5,11 @@ package io.mortise.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.DeliveryLoops;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopTurn;
-import io.mortise.kernel.delivery.Publisher;
-import io.mortise.kernel.delivery.RetainedSink;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.loop.DeliveryLoops;
+import io.mortise.kernel.delivery.publish.Publisher;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.simulation.QueuePromises.Known;

@@ -142,7 +142,9 @@ class AvroFormatTest {
             try {
                 assertThat(converter.toJson(bytes)).isNotEmpty();
             } catch (IllegalArgumentException refused) {
-                assertThat(refused).message().startsWith("the value does not match the Avro schema: ");
+                assertThat(refused)
+                        .message()
+                        .startsWith("the value does not match the Avro schema: ");
             }
         }
     }

@@ -37,7 +37,8 @@ final class EndToEndTest {
                                             "connector-file",
                                             "orders",
                                             SETTINGS.formatted("{")))
-                    .hasMessageContaining("value.format: json-schema: schema is not a valid JSON Schema");
+                    .hasMessageContaining(
+                            "value.format: json-schema: schema is not a valid JSON Schema");
             broker.connector(
                     "c",
                     "connector-file",

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.MessageBatches;
 import io.mortise.kernel.delivery.OpenSecurity;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.MessageBatches;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transaction;
 import io.mortise.kernel.position.TransactionalProducer;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
-import io.mortise.kernel.delivery.MessageBrowser;
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;

@@ -4,9 +4,9 @@ package io.mortise.kernel.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.DirectPublisher;
-import io.mortise.kernel.delivery.DirectPublisher.Published;
-import io.mortise.kernel.delivery.PublishSequence;
+import io.mortise.kernel.delivery.append.PublishSequence;
+import io.mortise.kernel.delivery.loop.DirectPublisher;
+import io.mortise.kernel.delivery.loop.DirectPublisher.Published;
 import io.mortise.kernel.routing.AddressText;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;

@@ -4,11 +4,11 @@ package io.mortise.kernel.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.BrowsedMessage;
-import io.mortise.kernel.delivery.DirectPublisher;
-import io.mortise.kernel.delivery.MessageBrowser;
-import io.mortise.kernel.delivery.MessageBrowser.Found;
-import io.mortise.kernel.delivery.MessageBrowser.Query;
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
+import io.mortise.kernel.delivery.lookup.MessageBrowser.Found;
+import io.mortise.kernel.delivery.lookup.MessageBrowser.Query;
+import io.mortise.kernel.delivery.loop.DirectPublisher;
+import io.mortise.kernel.delivery.message.BrowsedMessage;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;

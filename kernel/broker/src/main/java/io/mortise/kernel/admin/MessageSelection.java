@@ -3,7 +3,7 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.config.NearestName;
-import io.mortise.kernel.delivery.MessageBrowser.Match;
+import io.mortise.kernel.delivery.lookup.MessageBrowser.Match;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.routing.TopicNames;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
-import io.mortise.kernel.delivery.BrowsedMessage;
-import io.mortise.kernel.delivery.MessageBrowser;
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
+import io.mortise.kernel.delivery.message.BrowsedMessage;
 import io.mortise.kernel.queue.WaitingMessages.Run;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;

@@ -3,12 +3,11 @@
 
 package io.mortise.kernel.admin;
 
-import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.session.SessionDirectory;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.broker.AddressFilter;

@@ -3,8 +3,8 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.partition.ReclaimablePartition;
 import io.mortise.kernel.queue.PartitionNeeds;
 import io.mortise.kernel.queue.PartitionNeeds.Range;

@@ -4,7 +4,7 @@ package io.mortise.kernel.connector;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.BlockingCursor;
+import io.mortise.kernel.delivery.read.BlockingCursor;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.RecordCursor;

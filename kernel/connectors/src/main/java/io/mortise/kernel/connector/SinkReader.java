@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import io.mortise.kernel.delivery.BlockingMessages;
-import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.read.BlockingMessages;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.Decompressor;
 import io.mortise.kernel.record.HeaderCursor;

@@ -4,7 +4,7 @@ package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
-import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;

@@ -5,7 +5,7 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.convert.SinkConversion;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
-import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;

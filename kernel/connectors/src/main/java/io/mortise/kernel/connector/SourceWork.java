@@ -7,7 +7,7 @@ import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.kernel.connector.convert.Stage;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.position.Transaction;
 import io.mortise.kernel.position.TransactionalProducer;
 import io.mortise.spi.Reason;

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 
 import io.mortise.kernel.connector.DeadLetterWriter.Place;
-import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.RetriableException;

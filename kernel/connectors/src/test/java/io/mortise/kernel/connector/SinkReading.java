@@ -6,7 +6,7 @@ package io.mortise.kernel.connector;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.connector.SinkReader.ReadRefusedException;
-import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.runtime.Scheduler;
 

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.delivery;
 
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.delivery.read.ReadAheadCache;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Topics;

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Moves messages from publishers into the logs and from the logs to subscribers. One {@link
- * io.mortise.kernel.delivery.DeliveryLoop} for each event loop and tenant owns the delivery state,
- * so that state needs no locks. Topics and partitions are accessed only through the SPI.
+ * io.mortise.kernel.delivery.feed.DeliveryLoop} for each event loop and tenant owns the delivery
+ * state, so that state needs no locks. Topics and partitions are accessed only through the SPI.
  *
- * <p>Imports {@code postings}, {@code record}, {@code routing}, {@code runtime}, {@code selector}.
+ * <p>Imports {@code delivery.append}, {@code delivery.read}, {@code postings}.
  *
  * <ul>
  *   <li>A slow subscriber uses no additional memory and misses no QoS 1 message ({@code

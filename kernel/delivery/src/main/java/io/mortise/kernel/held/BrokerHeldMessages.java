@@ -5,8 +5,8 @@ package io.mortise.kernel.held;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.held.HeldLogLoader.Opened;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.mortise.kernel.partition.TransactionalPartition;

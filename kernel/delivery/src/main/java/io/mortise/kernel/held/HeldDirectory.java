@@ -4,7 +4,7 @@ package io.mortise.kernel.held;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.HeldMessages.Held;
 import io.mortise.spi.broker.Topic;

@@ -3,7 +3,7 @@
 package io.mortise.kernel.held;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.held.HeldRecords.Append;
 import io.mortise.kernel.held.HeldRecords.Source;
 import io.mortise.kernel.held.HeldRecords.Stored;

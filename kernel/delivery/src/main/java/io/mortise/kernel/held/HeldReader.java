@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
-import io.mortise.kernel.delivery.LogCursor;
-import io.mortise.kernel.delivery.LoopTurn;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.read.LogCursor;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.RecordCursor;

@@ -4,7 +4,7 @@ package io.mortise.kernel.held;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.HeldMessage;
 import io.mortise.spi.broker.HeldMessage.Property;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.spi.TopicId;
 
 import java.util.ArrayDeque;

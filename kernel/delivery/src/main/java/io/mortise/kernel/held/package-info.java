@@ -5,7 +5,8 @@
  * The entry point is {@link io.mortise.kernel.held.BrokerHeldMessages}. The design is described in
  * docs/internals/held-messages.md.
  *
- * <p>Imports {@code delivery}, {@code partition}, {@code record}, {@code state}.
+ * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code
+ * delivery.read}, {@code partition}, {@code record}, {@code state}.
  *
  * <ul>
  *   <li>A held message is appended exactly once and not before it is due, and a cancelled message

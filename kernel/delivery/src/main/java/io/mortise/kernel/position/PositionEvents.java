@@ -5,7 +5,7 @@ package io.mortise.kernel.position;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.StateCodec;
 import io.mortise.spi.TopicId;
 import io.netty.buffer.ByteBuf;

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.position;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 
 import java.util.LinkedHashSet;
 import java.util.Set;

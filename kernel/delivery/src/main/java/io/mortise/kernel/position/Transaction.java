@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.position;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.position.TransactionalProducer.Identity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;

@@ -4,7 +4,7 @@
 package io.mortise.kernel.position;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.Reason;

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.position;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.position.TransactionMarkerWriter.Ending;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Registration;

@@ -6,7 +6,8 @@
  * io.mortise.kernel.position.Transactions} commits records of several partitions atomically with
  * the positions after them. The design is described in docs/internals/transactions.md.
  *
- * <p>Imports {@code delivery}, {@code partition}, {@code record}, {@code state}.
+ * <p>Imports {@code delivery}, {@code delivery.message}, {@code partition}, {@code record}, {@code
+ * state}.
  *
  * <ul>
  *   <li>Written positions survive a crash, and writes with an earlier epoch are refused ({@code

@@ -139,7 +139,8 @@ final class PackedStates {
      * keys.
      */
     private static int hash(byte[] key) {
-        return Murmur2.hash(key, 0, key.length) >>> Integer.numberOfTrailingZeros(StateRecords.SHARDS);
+        return Murmur2.hash(key, 0, key.length)
+                >>> Integer.numberOfTrailingZeros(StateRecords.SHARDS);
     }
 
     private int wrap(int slot) {

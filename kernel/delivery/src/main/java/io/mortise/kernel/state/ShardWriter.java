@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.state;
 
-import io.mortise.kernel.delivery.LoopTurn;
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Partition;

@@ -6,7 +6,7 @@ package io.mortise.kernel.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopTurn;
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.routing.Murmur2;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

@@ -5,8 +5,8 @@ package io.mortise.kernel.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LogCursor;
-import io.mortise.kernel.delivery.LoopTurn;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.read.LogCursor;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.Reason;

@@ -5,7 +5,8 @@
  * shard stores the events, and the resulting states are kept in memory. The entry point is {@link
  * io.mortise.kernel.state.StateLog}.
  *
- * <p>Imports {@code delivery}, {@code record}, {@code routing}.
+ * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code
+ * delivery.read}, {@code record}, {@code routing}.
  *
  * <ul>
  *   <li>Memory and log agree, because the same code applies an event during replay and after an

@@ -5,6 +5,15 @@ package io.mortise.kernel.delivery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.feed.CatchUpReader;
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.SubscriberFilter;
+import io.mortise.kernel.delivery.feed.Target;
+import io.mortise.kernel.delivery.loop.DeliveryLoops;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.RecordCursor;

@@ -8,6 +8,8 @@ import static io.mortise.kernel.delivery.TransactionWriter.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.delivery.CatchUpWorld.Sleeper;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.read.BatchRanges;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition.Origin;

@@ -7,6 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.delivery.append.AppendRound;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.append.PartitionWriter;
+import io.mortise.kernel.delivery.append.PublishSequence;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;

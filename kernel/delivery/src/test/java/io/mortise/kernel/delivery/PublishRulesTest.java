@@ -4,6 +4,7 @@ package io.mortise.kernel.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.delivery.publish.PublishRules;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;

@@ -4,6 +4,12 @@ package io.mortise.kernel.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.delivery.append.AppendRound;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.append.PartitionWriter;
+import io.mortise.kernel.delivery.append.PublishSequence;
+import io.mortise.kernel.delivery.lookup.StampRecovery;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.testing.FakeClock;

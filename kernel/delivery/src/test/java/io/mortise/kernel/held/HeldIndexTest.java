@@ -4,7 +4,7 @@ package io.mortise.kernel.held;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.held.HeldRecords.Envelope;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;

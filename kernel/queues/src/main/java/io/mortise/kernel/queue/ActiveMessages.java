@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.QueueOptions;

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordView;
 
 /**
  * The number and size of the messages that a queue has received since the broker started. Confined

@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.RecordCopy;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordCopy;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.queue.ConsumerSpec;

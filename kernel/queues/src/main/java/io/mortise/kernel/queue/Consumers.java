@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.queue.QueueOptions;

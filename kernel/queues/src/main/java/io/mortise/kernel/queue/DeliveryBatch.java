@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.RecordCopy;
+import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.spi.Registration;
 import io.mortise.spi.queue.DeathReason;
 

@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.BacklogMerge;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.feed.BacklogMerge;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.queue.DeathReason;
 

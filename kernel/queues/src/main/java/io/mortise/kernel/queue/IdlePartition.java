@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.StoredQueue.PartitionState;
 
 /** A partition in which a queue has no messages. The queue's read position is that of the feed. */

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayList;

@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.TruncationDetector;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.read.TruncationDetector;
 
 import java.util.ArrayList;
 import java.util.HashMap;

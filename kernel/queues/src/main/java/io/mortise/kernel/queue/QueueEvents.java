@@ -5,8 +5,8 @@ package io.mortise.kernel.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.kernel.state.StateCodec;
 import io.mortise.spi.TenantId;

@@ -3,12 +3,12 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.DeliveryLoop;
-import io.mortise.kernel.delivery.DeliveryLoops;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopTurn;
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
+import io.mortise.kernel.delivery.loop.DeliveryLoops;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.kernel.state.StateWriter;

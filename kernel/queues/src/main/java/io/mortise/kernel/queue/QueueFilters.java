@@ -3,14 +3,14 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.DeliveryLoop;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RecordView;
-import io.mortise.kernel.delivery.SubscriberFilter;
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.Feeds;
+import io.mortise.kernel.delivery.feed.SubscriberFilter;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.routing.FilterText;
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Topic;

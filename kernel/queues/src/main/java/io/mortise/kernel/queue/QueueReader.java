@@ -3,15 +3,14 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.CatchUpReader;
-import io.mortise.kernel.delivery.CatchUpReader.Outcome;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RecordView;
-import io.mortise.kernel.delivery.Target;
+import io.mortise.kernel.delivery.feed.CatchUpReader;
+import io.mortise.kernel.delivery.feed.CatchUpReader.Outcome;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.Target;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.StoredQueue.PartitionState;
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.IncrementalState;
 
 import org.jspecify.annotations.Nullable;

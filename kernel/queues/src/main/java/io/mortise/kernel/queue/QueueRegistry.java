@@ -4,7 +4,7 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;

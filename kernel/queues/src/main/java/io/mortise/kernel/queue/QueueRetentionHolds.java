@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;

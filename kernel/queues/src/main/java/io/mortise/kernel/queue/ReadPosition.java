@@ -3,10 +3,10 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.CatchUpReader;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.LogPosition;
+import io.mortise.kernel.delivery.feed.CatchUpReader;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.Feeds;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.spi.broker.Partition;
 

@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.BacklogMerge;
-import io.mortise.kernel.delivery.PickingReader;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.feed.BacklogMerge;
+import io.mortise.kernel.delivery.lookup.PickingReader;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.timer.TimerWheel;
 import io.mortise.spi.broker.Partition;

@@ -3,7 +3,7 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;

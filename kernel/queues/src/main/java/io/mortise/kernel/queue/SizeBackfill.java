@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.PickingReader;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.lookup.PickingReader;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.broker.Partition;
 
 /**

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.broker.AddressFilter;

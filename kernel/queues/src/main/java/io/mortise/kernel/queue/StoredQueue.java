@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;

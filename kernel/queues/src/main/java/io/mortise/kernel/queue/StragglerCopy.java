@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.PickingReader;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.lookup.PickingReader;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;

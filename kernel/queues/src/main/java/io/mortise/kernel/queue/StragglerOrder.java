@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.queue;
 
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordView;
 
 import java.util.Comparator;
 import java.util.PriorityQueue;

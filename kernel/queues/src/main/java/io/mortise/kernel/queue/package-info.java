@@ -5,7 +5,9 @@
  * executor, {@link io.mortise.kernel.queue.QueueLane}, which reads and dispatches its messages;
  * consumers are called on their own event loops. See docs/internals/queues.md.
  *
- * <p>Imports {@code delivery}, {@code routing}, {@code selector}, {@code state}, {@code timer}.
+ * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code
+ * delivery.lookup}, {@code delivery.loop}, {@code delivery.message}, {@code delivery.read}, {@code
+ * routing}, {@code selector}, {@code state}, {@code timer}.
  *
  * <ul>
  *   <li>A message is with one consumer at a time. Acknowledged messages are not redelivered; all

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.transaction;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.ReservedMessages;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.BatchFormat;

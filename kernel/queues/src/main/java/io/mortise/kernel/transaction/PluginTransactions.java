@@ -3,8 +3,8 @@
 package io.mortise.kernel.transaction;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.queue.QueueRegistry;

@@ -5,7 +5,8 @@
  * queue messages. The entry point is {@link io.mortise.kernel.transaction.PluginTransactions}. See
  * docs/internals/transactions.md.
  *
- * <p>Imports {@code delivery}, {@code position}, {@code queue}, {@code record}.
+ * <p>Imports {@code delivery}, {@code delivery.message}, {@code position}, {@code queue}, {@code
+ * record}.
  *
  * <ul>
  *   <li>A message leaves its queue if and only if the records of its transaction are committed,

@@ -5,10 +5,9 @@ package io.mortise.kernel.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.state.StateRecords;
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.delivery.MemoryTopics.MemoryTopic;
-import io.mortise.kernel.state.StateLog;
+import io.mortise.kernel.state.StateRecords;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueCounts;
 

@@ -5,14 +5,14 @@ package io.mortise.kernel.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.DeliveryLoops;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopTurn;
 import io.mortise.kernel.delivery.MemoryTopics;
-import io.mortise.kernel.delivery.PublishSequence;
-import io.mortise.kernel.delivery.Publisher;
-import io.mortise.kernel.delivery.PublishingClient;
-import io.mortise.kernel.delivery.RetainedSink;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.append.PublishSequence;
+import io.mortise.kernel.delivery.append.PublishingClient;
+import io.mortise.kernel.delivery.loop.DeliveryLoops;
+import io.mortise.kernel.delivery.publish.Publisher;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.DeliveryLoop;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.spi.broker.Topic;
 
 import java.util.LinkedHashSet;

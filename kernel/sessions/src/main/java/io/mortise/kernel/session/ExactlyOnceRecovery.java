@@ -4,8 +4,8 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopTurn;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.record.HeaderCursor;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.kernel.session.StoredSession.Place;

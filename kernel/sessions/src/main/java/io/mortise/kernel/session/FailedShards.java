@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.state.StateRecords;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.kernel.state.StateRecords;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.spi.broker.Subscription;
 import io.netty.buffer.ByteBuf;

@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.queue.QueueConsumer;

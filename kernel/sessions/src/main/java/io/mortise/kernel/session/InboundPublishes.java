@@ -4,10 +4,10 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopContext;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.PublishingClient;
-import io.mortise.kernel.delivery.SequencedListener;
+import io.mortise.kernel.delivery.append.PublishingClient;
+import io.mortise.kernel.delivery.append.SequencedListener;
+import io.mortise.kernel.delivery.loop.LoopContext;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;

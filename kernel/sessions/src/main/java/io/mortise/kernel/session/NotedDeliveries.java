@@ -3,12 +3,12 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.DeliveryLoop;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RecordCopy;
-import io.mortise.kernel.delivery.RecordLookup;
-import io.mortise.kernel.delivery.RecordView;
-import io.mortise.kernel.delivery.Target;
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
+import io.mortise.kernel.delivery.feed.Target;
+import io.mortise.kernel.delivery.lookup.RecordLookup;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordCopy;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.broker.Partition;

@@ -4,11 +4,11 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopContext;
-import io.mortise.kernel.delivery.LoopContexts;
-import io.mortise.kernel.delivery.PublishSequence;
-import io.mortise.kernel.delivery.PublishingClient;
-import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.delivery.append.PublishSequence;
+import io.mortise.kernel.delivery.append.PublishingClient;
+import io.mortise.kernel.delivery.loop.LoopContext;
+import io.mortise.kernel.delivery.loop.LoopContexts;
+import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

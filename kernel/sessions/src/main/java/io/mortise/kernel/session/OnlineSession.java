@@ -5,16 +5,16 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.CatchUpReader;
-import io.mortise.kernel.delivery.CatchUpReader.Outcome;
-import io.mortise.kernel.delivery.ClientPublisher;
-import io.mortise.kernel.delivery.ClientSubscriber;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.LoopContext;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RecordView;
-import io.mortise.kernel.delivery.Target;
+import io.mortise.kernel.delivery.feed.CatchUpReader;
+import io.mortise.kernel.delivery.feed.CatchUpReader.Outcome;
+import io.mortise.kernel.delivery.feed.ClientSubscriber;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.Target;
+import io.mortise.kernel.delivery.loop.ClientPublisher;
+import io.mortise.kernel.delivery.loop.LoopContext;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;

@@ -3,11 +3,11 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.CatchUpReader;
-import io.mortise.kernel.delivery.CatchUpReader.Outcome;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.RecordView;
-import io.mortise.kernel.delivery.Target;
+import io.mortise.kernel.delivery.feed.CatchUpReader;
+import io.mortise.kernel.delivery.feed.CatchUpReader.Outcome;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.Target;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
 

@@ -3,12 +3,12 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.BacklogMerge;
-import io.mortise.kernel.delivery.CatchUpReader;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.feed.BacklogMerge;
+import io.mortise.kernel.delivery.feed.CatchUpReader;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.Feeds;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 
 import org.jspecify.annotations.Nullable;
 

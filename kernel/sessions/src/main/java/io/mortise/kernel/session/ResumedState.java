@@ -3,10 +3,9 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.kernel.session.StoredSession.Position;
@@ -117,7 +116,10 @@ final class ResumedState {
     boolean hasImplicitPositions() {
         return positions.tableId() != PositionTable.NONE.id()
                 || subscriptions.stream()
-                        .anyMatch(it -> TopicSelection.isWildcard(TopicSelection.firstLevel(it.filter())));
+                        .anyMatch(
+                                it ->
+                                        TopicSelection.isWildcard(
+                                                TopicSelection.firstLevel(it.filter())));
     }
 
     /** Returns the connection's own copy of the filter starts, which the connection updates. */

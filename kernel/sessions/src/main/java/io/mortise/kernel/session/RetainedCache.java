@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.LoopTurn;
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Refusal;
 

@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;

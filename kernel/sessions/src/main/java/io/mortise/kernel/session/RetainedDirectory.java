@@ -3,8 +3,8 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopTurn;
-import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;

@@ -3,7 +3,6 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.Feeds;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;

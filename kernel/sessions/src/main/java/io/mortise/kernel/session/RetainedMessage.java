@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.StateLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -4,10 +4,10 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LoopTurn;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.RetainedSink;
-import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.SingleMessage;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.state.StateCodec;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;

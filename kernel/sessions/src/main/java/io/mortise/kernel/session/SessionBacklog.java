@@ -4,13 +4,12 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.PendingMessages;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.lookup.PendingMessages;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.routing.FilterText;
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.AddressFilter;
@@ -107,7 +106,9 @@ final class SessionBacklog {
             Security security,
             long max) {
         List<Subscription> here =
-                subscriptions.stream().filter(it -> TopicSelection.mayHold(topic, it.filter())).toList();
+                subscriptions.stream()
+                        .filter(it -> TopicSelection.mayHold(topic, it.filter()))
+                        .toList();
         List<AddressFilter> filters = here.stream().map(Subscription::filter).toList();
         long count = 0;
         for (int i = 0; i < topic.partitionCount() && !here.isEmpty() && count < max; i++) {

@@ -4,10 +4,10 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.PendingMessages;
-import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.delivery.lookup.PendingMessages;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;

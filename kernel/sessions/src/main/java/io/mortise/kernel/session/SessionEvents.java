@@ -21,8 +21,8 @@ import static io.mortise.kernel.session.SessionFields.writeRetained;
 import static io.mortise.kernel.session.SessionFields.writeSubscription;
 import static io.mortise.kernel.session.SessionFields.writeText;
 
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.kernel.session.StoredSession.Position;

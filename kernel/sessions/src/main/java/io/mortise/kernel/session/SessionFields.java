@@ -4,8 +4,8 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.TenantId;

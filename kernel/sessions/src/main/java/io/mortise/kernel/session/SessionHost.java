@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.RetainedSink;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.spi.broker.Messages;
 
 /** The services that the registry provides to a session. */

@@ -3,15 +3,15 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.BrokerMessages;
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.DirectPublisher;
-import io.mortise.kernel.delivery.LoopContext;
-import io.mortise.kernel.delivery.LoopContexts;
-import io.mortise.kernel.delivery.PublishRules;
-import io.mortise.kernel.delivery.RetainedSink;
 import io.mortise.kernel.delivery.SerialExecutor;
-import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.delivery.loop.BrokerMessages;
+import io.mortise.kernel.delivery.loop.DirectPublisher;
+import io.mortise.kernel.delivery.loop.LoopContext;
+import io.mortise.kernel.delivery.loop.LoopContexts;
+import io.mortise.kernel.delivery.message.SingleMessage;
+import io.mortise.kernel.delivery.publish.PublishRules;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.session.OfflineSessions.WillPublisher;
 import io.mortise.kernel.state.StateCounters;

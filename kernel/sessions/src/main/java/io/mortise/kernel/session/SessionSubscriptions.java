@@ -3,13 +3,12 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.ClientSubscriber;
-import io.mortise.kernel.delivery.DeliveryLoop;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.SubscriberFilter;
+import io.mortise.kernel.delivery.feed.ClientSubscriber;
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
+import io.mortise.kernel.delivery.feed.SubscriberFilter;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Topic;
@@ -129,7 +128,8 @@ final class SessionSubscriptions {
     /** Returns the partitions whose records may match a filter. */
     Set<PartitionKey> partitions(AddressFilter filter) {
         String first = TopicSelection.firstLevel(filter);
-        return partitions(TopicSelection.isWildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
+        return partitions(
+                TopicSelection.isWildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
     }
 
     /** Returns the partitions of all topics, or of the named ones and the catch-all. */

@@ -3,8 +3,6 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.spi.broker.Sessions.SessionRequest;
-import io.mortise.spi.security.Security;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
@@ -14,6 +12,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueListener;
@@ -21,6 +20,7 @@ import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 
@@ -134,11 +134,7 @@ final class SharedGroups {
                         });
     }
 
-    private void join(
-            AddressFilter filter,
-            QueueListener to,
-            Joining joining,
-            NamedQueue queue) {
+    private void join(AddressFilter filter, QueueListener to, Joining joining, NamedQueue queue) {
         Executor loop = joining.request().loop();
         ConsumerSpec spec = new ConsumerSpec(loop, joining.request().receiveMaximum(), 0, true);
         joining.consumer(queue.consume(spec, to, address -> mayRead(joining.client(), address)));

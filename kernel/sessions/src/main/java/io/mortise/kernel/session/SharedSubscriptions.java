@@ -3,16 +3,16 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.spi.broker.Sessions.SessionRequest;
-import io.mortise.spi.security.Security;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
+import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 

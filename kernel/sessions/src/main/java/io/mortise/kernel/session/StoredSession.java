@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.LogPosition;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.IncrementalState;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.security.Principal;

@@ -5,8 +5,8 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.ClientSubscriber;
-import io.mortise.kernel.delivery.DeliveryLoop;
+import io.mortise.kernel.delivery.feed.ClientSubscriber;
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
 import io.mortise.kernel.routing.AddressText;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

@@ -5,11 +5,10 @@ package io.mortise.kernel.session;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.mortise.kernel.delivery.feed.DeliveryLoop;
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.routing.TopicSelection;
-import io.mortise.kernel.delivery.DeliveryLoop;
-import io.mortise.kernel.delivery.Feed;
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.PartitionKey;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;

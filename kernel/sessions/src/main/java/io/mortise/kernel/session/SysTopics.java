@@ -4,11 +4,11 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.LoopContexts;
-import io.mortise.kernel.delivery.LoopTurn;
-import io.mortise.kernel.delivery.PartitionKey;
-import io.mortise.kernel.delivery.PublishRules;
-import io.mortise.kernel.delivery.SingleMessage;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.loop.LoopContexts;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.SingleMessage;
+import io.mortise.kernel.delivery.publish.PublishRules;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;

@@ -3,9 +3,9 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.delivery.Feeds;
-import io.mortise.kernel.delivery.LoopTurn;
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.feed.Feeds;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.kernel.state.StateWriter;
 import io.mortise.spi.Registration;

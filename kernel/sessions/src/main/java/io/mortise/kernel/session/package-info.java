@@ -6,8 +6,9 @@
  * is stored in {@link io.mortise.kernel.state.StateLog}s. See docs/internals/sessions.md for the
  * design.
  *
- * <p>Imports {@code delivery}, {@code queue}, {@code record}, {@code routing}, {@code state},
- * {@code timer}.
+ * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code
+ * delivery.lookup}, {@code delivery.loop}, {@code delivery.message}, {@code delivery.publish},
+ * {@code queue}, {@code record}, {@code routing}, {@code state}, {@code timer}.
  *
  * <ul>
  *   <li>State confirmed by a CONNACK, SUBACK, PUBREC or PUBACK survives a crash ({@code

@@ -4,7 +4,7 @@ package io.mortise.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.delivery.PartitionKey;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.delivery.MemoryPartition;
-import io.mortise.kernel.delivery.RecordView;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Session.End;

@@ -8,9 +8,9 @@ import static io.netty.buffer.UnpooledByteBufAllocator.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mortise.kernel.delivery.LoopTurn;
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.delivery.MemoryTopics.MemoryTopic;
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.kernel.state.StateWriter;
 import io.mortise.spi.Reason;

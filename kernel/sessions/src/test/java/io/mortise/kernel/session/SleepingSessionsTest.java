@@ -5,10 +5,10 @@ package io.mortise.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mortise.kernel.state.StateRecords;
 import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.kernel.state.StateRecords;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.storage.KeyValueBatch;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.MessageBrowser;
-import io.mortise.kernel.delivery.MessageBrowser.Query;
 import io.mortise.kernel.delivery.SessionStorage;
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
+import io.mortise.kernel.delivery.lookup.MessageBrowser.Query;
 import io.mortise.kernel.partition.Markers;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;

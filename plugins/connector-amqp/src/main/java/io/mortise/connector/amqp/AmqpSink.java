@@ -37,7 +37,9 @@ final class AmqpSink implements SinkConnector {
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Endpoint.settings());
         settings.add(
-                Setting.text(Destination.EXCHANGE, "The existing exchange to publish to. Default: amq.topic.")
+                Setting.text(
+                                Destination.EXCHANGE,
+                                "The existing exchange to publish to. Default: amq.topic.")
                         .in(GROUP));
         settings.add(
                 Setting.text(
@@ -47,7 +49,9 @@ final class AmqpSink implements SinkConnector {
                                         + "followed by the key.")
                         .in(GROUP));
         settings.add(
-                Setting.text(Destination.QUEUE, "An existing queue to publish to instead of an exchange.")
+                Setting.text(
+                                Destination.QUEUE,
+                                "An existing queue to publish to instead of an exchange.")
                         .in(GROUP));
         settings.add(
                 Setting.text(

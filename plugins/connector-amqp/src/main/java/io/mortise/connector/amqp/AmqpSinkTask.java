@@ -168,7 +168,8 @@ final class AmqpSinkTask implements SinkTask {
         }
         String why = "RabbitMQ has no queue for " + route;
         if (!unroutable.equals("reject")) {
-            throw new RetriableException(why + ": bind a queue, or change the setting unroutable", null);
+            throw new RetriableException(
+                    why + ": bind a queue, or change the setting unroutable", null);
         }
         reject(publication.source(), why);
     }

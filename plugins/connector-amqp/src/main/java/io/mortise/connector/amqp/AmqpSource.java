@@ -42,8 +42,10 @@ final class AmqpSource implements SourceConnector {
         List<Setting> settings = new ArrayList<>(Endpoint.settings());
         settings.add(Setting.list(QUEUES, "The existing queues to consume from.").need().in(GROUP));
         settings.add(
-                Setting.text(QUEUE_TYPE, "The type of the queues. Required for streams, which are read by "
-                        + "offset.")
+                Setting.text(
+                                QUEUE_TYPE,
+                                "The type of the queues. Required for streams, which are read by "
+                                        + "offset.")
                         .oneOf("classic", "quorum", "stream")
                         .in(GROUP));
         settings.add(
@@ -51,7 +53,9 @@ final class AmqpSource implements SourceConnector {
                         .orElse("${queue}")
                         .in(GROUP));
         settings.add(
-                Setting.integer(PREFETCH, "The maximum number of unacknowledged messages per queue and task.")
+                Setting.integer(
+                                PREFETCH,
+                                "The maximum number of unacknowledged messages per queue and task.")
                         .between(1, 65_535)
                         .orElse("500")
                         .in(GROUP));
@@ -76,11 +80,15 @@ final class AmqpSource implements SourceConnector {
         List<SettingFault> faults = new ArrayList<>(Endpoint.faults(settings));
         List<String> queues = queues(settings);
         if (queues.isEmpty() || !queues.stream().allMatch(Texts::isShort)) {
-            faults.add(new SettingFault(QUEUES, "must list one or more queue names of at most 255 bytes each"));
+            faults.add(
+                    new SettingFault(
+                            QUEUES, "must list one or more queue names of at most 255 bytes each"));
         } else if (!queues.stream().allMatch(it -> topic(settings, it).matches("[\\w.-]{1,249}"))) {
             faults.add(
-                    new SettingFault(TOPIC, "must be at most 249 characters long and contain only a-z A-Z 0-9"
-                            + " . _ - and ${queue}"));
+                    new SettingFault(
+                            TOPIC,
+                            "must be at most 249 characters long and contain only a-z A-Z 0-9"
+                                    + " . _ - and ${queue}"));
         }
         return faults;
     }

@@ -70,7 +70,10 @@ final class ConfirmChannel {
                 if (++silentSeconds == CONFIRM_SECONDS) {
                     throw new RetriableException(
                             "RabbitMQ has not confirmed the published messages within"
-                                    + " " + CONFIRM_SECONDS + " s", null);
+                                    + " "
+                                    + CONFIRM_SECONDS
+                                    + " s",
+                            null);
                 }
             }
         }

@@ -43,7 +43,8 @@ record Destination(String exchange, String pattern) {
             if (!RoutingKeys.isPattern(settings.text(name))) {
                 faults.add(
                         new SettingFault(
-                                name, "supports only ${address}, ${topic}, ${key} and "
+                                name,
+                                "supports only ${address}, ${topic}, ${key} and "
                                         + "${header.NAME}"));
             }
         }

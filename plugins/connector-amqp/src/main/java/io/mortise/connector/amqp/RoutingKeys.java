@@ -92,7 +92,8 @@ final class RoutingKeys {
     private static String text(byte[] bytes, String what) {
         String text = Texts.decode(bytes);
         if (text == null) {
-            throw new IllegalArgumentException("its " + what + " is not UTF-8 and cannot be used in a routing key");
+            throw new IllegalArgumentException(
+                    "its " + what + " is not UTF-8 and cannot be used in a routing key");
         }
         return text;
     }

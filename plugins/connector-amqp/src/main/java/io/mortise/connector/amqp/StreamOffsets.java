@@ -39,7 +39,8 @@ final class StreamOffsets {
             return Map.of(OFFSET, "first");
         }
         if (!position.matches("\\d{1,18}")) {
-            throw refused("the position of stream " + stream + " is not a valid offset: " + position);
+            throw refused(
+                    "the position of stream " + stream + " is not a valid offset: " + position);
         }
         next.put(stream, Long.valueOf(position));
         return Map.of(OFFSET, Long.valueOf(position));
@@ -69,7 +70,8 @@ final class StreamOffsets {
         if (offset < expected) {
             String what = "stream %s is at offset %d, not %d".formatted(stream, offset, expected);
             if (first) {
-                throw refused(what + ": if the stream was recreated, reset the connector's positions");
+                throw refused(
+                        what + ": if the stream was recreated, reset the connector's positions");
             }
             throw new RetriableException(what, null);
         }

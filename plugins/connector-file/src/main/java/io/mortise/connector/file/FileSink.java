@@ -41,7 +41,8 @@ final class FileSink implements SinkConnector {
         List<Setting> settings = new ArrayList<>();
         settings.add(Setting.text("path", "folder for the files; created if missing").need());
         settings.addAll(LineFormat.settings());
-        settings.add(Setting.list("csv.columns", "fields of the value to write").onlyIf("format=csv"));
+        settings.add(
+                Setting.list("csv.columns", "fields of the value to write").onlyIf("format=csv"));
         settings.add(
                 Setting.integer("roll.bytes", "size at which a new file is started")
                         .between(1, Long.MAX_VALUE)
@@ -59,7 +60,9 @@ final class FileSink implements SinkConnector {
     public List<SettingFault> validate(Settings settings) {
         List<SettingFault> faults = new ArrayList<>(LineFormat.faults(settings));
         if (settings.text("format").equals("csv") && settings.list("csv.columns").isEmpty()) {
-            faults.add(new SettingFault("csv.columns", "is needed for format csv: list the fields to write"));
+            faults.add(
+                    new SettingFault(
+                            "csv.columns", "is needed for format csv: list the fields to write"));
         }
         try {
             folders.resolve(settings.text("path"));

@@ -73,7 +73,9 @@ final class FileSource implements SourceConnector {
                 Setting.text("charset", "UTF-8, UTF-16, ISO-8859-1, windows-1252 or another")
                         .orElse("UTF-8"));
         settings.add(
-                Setting.integer("line.max.bytes", "maximum length of a line; longer lines are rejected")
+                Setting.integer(
+                                "line.max.bytes",
+                                "maximum length of a line; longer lines are rejected")
                         .between(16, 64 << 20)
                         .orElse("1048576"));
         return settings;

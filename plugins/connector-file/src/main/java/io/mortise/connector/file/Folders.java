@@ -40,7 +40,7 @@ final class Folders {
                             + " is outside of "
                             + String.join(", ", allowed.stream().map(Path::toString).toList())
                             + "; to allow more folders, add them to the plugin's"
-                                    + " setting 'folders' in mortise.yaml");
+                            + " setting 'folders' in mortise.yaml");
         }
         return found;
     }

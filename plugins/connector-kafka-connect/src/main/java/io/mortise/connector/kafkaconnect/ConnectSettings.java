@@ -55,7 +55,8 @@ final class ConnectSettings {
                             .in(GENERAL),
                     Setting.text(
                                     VERSION,
-                                    "the version to use if several are installed; the latest by default")
+                                    "the version to use if several are installed; the latest by"
+                                            + " default")
                             .in(GENERAL),
                     Setting.integer("tasks.max", "the maximum number of tasks")
                             .between(1, 1_000)
@@ -63,7 +64,8 @@ final class ConnectSettings {
                             .in(GENERAL),
                     Setting.text(
                                     "key.converter",
-                                    "the converter class for keys; by default, strings and bytes are unchanged and other data is JSON")
+                                    "the converter class for keys; by default, strings and bytes"
+                                            + " are unchanged and other data is JSON")
                             .in(GENERAL),
                     Setting.text("value.converter", "the converter class for values").in(GENERAL),
                     Setting.text("header.converter", "the converter class for headers").in(GENERAL),
@@ -75,7 +77,8 @@ final class ConnectSettings {
             List.of(
                     Setting.text(
                                     REGEX,
-                                    "instead of topics: reads every topic whose whole name matches, including new topics")
+                                    "instead of topics: reads every topic whose whole name matches,"
+                                            + " including new topics")
                             .in(GENERAL),
                     Setting.integer(
                                     COMMIT_INTERVAL,
@@ -89,7 +92,8 @@ final class ConnectSettings {
             List.of(
                     Setting.text(
                                     OWN_TOPICS,
-                                    "passed to the connector as its topics setting, if these are not the topics that it writes to")
+                                    "passed to the connector as its topics setting, if these are"
+                                            + " not the topics that it writes to")
                             .in(GENERAL),
                     Setting.text(
                                     "exactly.once.support",
@@ -99,7 +103,8 @@ final class ConnectSettings {
                             .in(GENERAL),
                     Setting.text(
                                     "transaction.boundary",
-                                    "the unit of a commit: each poll, or the transactions that the connector defines")
+                                    "the unit of a commit: each poll, or the transactions that the"
+                                            + " connector defines")
                             .oneOf("poll", "connector", "interval")
                             .orElse("poll")
                             .in(GENERAL));

@@ -66,8 +66,7 @@ final class HostedSource extends HostedConnector implements SourceConnector {
                 && settings.text("exactly.once.support").equals("required")
                 && !isExact(config)) {
             faults.add(
-                    new SettingFault(
-                            "exactly.once.support", "the connector does not support it"));
+                    new SettingFault("exactly.once.support", "the connector does not support it"));
         }
         if (faults.isEmpty()
                 && settings.text("transaction.boundary").equals("connector")

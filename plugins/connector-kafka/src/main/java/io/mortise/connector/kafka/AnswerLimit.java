@@ -54,7 +54,8 @@ public final class AnswerLimit implements MetricsReporter {
             bound.setAccessible(true);
             bound.setInt(selector, maxResponseBytes);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot limit the response size of this Kafka client", e);
+            throw new IllegalStateException(
+                    "cannot limit the response size of this Kafka client", e);
         }
     }
 

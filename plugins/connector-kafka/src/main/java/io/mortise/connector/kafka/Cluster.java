@@ -38,11 +38,15 @@ final class Cluster {
      */
     static List<Setting> settings(String client) {
         return List.of(
-                Setting.text("bootstrap.servers", "Comma-separated HOST:PORT addresses of brokers in the remote "
-                        + "cluster.")
+                Setting.text(
+                                "bootstrap.servers",
+                                "Comma-separated HOST:PORT addresses of brokers in the remote "
+                                        + "cluster.")
                         .need()
                         .in(CONNECTION),
-                Setting.text("security.protocol", "Whether connections use TLS and SASL authentication.")
+                Setting.text(
+                                "security.protocol",
+                                "Whether connections use TLS and SASL authentication.")
                         .oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
                         .orElse("PLAINTEXT")
                         .in(CONNECTION),
@@ -50,19 +54,28 @@ final class Cluster {
                         .oneOf("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI")
                         .onlyIf("security.protocol=SASL_PLAINTEXT|SASL_SSL")
                         .in(CONNECTION),
-                Setting.text("sasl.jaas.config", "The JAAS configuration with the user name and password, as for Kafka"
-                        + " clients.")
+                Setting.text(
+                                "sasl.jaas.config",
+                                "The JAAS configuration with the user name and password, as for"
+                                        + " Kafka clients.")
                         .onlyIf("security.protocol=SASL_PLAINTEXT|SASL_SSL")
                         .hidden()
                         .in(CONNECTION),
-                Setting.text("ssl.keystore.password", "The key store password.").hidden().in(CONNECTION),
-                Setting.text("ssl.key.password", "The private key password.").hidden().in(CONNECTION),
-                Setting.text("ssl.keystore.key", "The private key in PEM format.").hidden().in(CONNECTION),
+                Setting.text("ssl.keystore.password", "The key store password.")
+                        .hidden()
+                        .in(CONNECTION),
+                Setting.text("ssl.key.password", "The private key password.")
+                        .hidden()
+                        .in(CONNECTION),
+                Setting.text("ssl.keystore.key", "The private key in PEM format.")
+                        .hidden()
+                        .in(CONNECTION),
                 Setting.text("ssl.truststore.password", "The trust store password.")
                         .hidden()
                         .in(CONNECTION),
                 Setting.text("ssl.*", "Additional TLS settings.").in(CONNECTION),
-                Setting.text(client + ".*", "Additional settings for the Kafka " + client).in("Advanced"));
+                Setting.text(client + ".*", "Additional settings for the Kafka " + client)
+                        .in("Advanced"));
     }
 
     /** Returns the configuration for a Kafka client. */

@@ -52,13 +52,17 @@ final class KafkaSink implements SinkConnector {
                         .orElse("${topic}")
                         .in("Records"));
         settings.add(
-                Setting.text(PARTITION, "Whether to partition by key or keep the local partition number.")
+                Setting.text(
+                                PARTITION,
+                                "Whether to partition by key or keep the local partition number.")
                         .oneOf("key", "same")
                         .orElse("key")
                         .in("Records"));
         settings.add(
-                Setting.flag(TRANSACTIONS, "Whether to use transactions for exactly-once delivery. Set to false "
-                        + "if the cluster does not support them.")
+                Setting.flag(
+                                TRANSACTIONS,
+                                "Whether to use transactions for exactly-once delivery. Set to"
+                                        + " false if the cluster does not support them.")
                         .orElse("true")
                         .in("Records"));
         settings.add(

@@ -76,7 +76,8 @@ final class KafkaSinkTask implements SinkTask {
             config.putIfAbsent("max.block.ms", 30_000);
             config.putIfAbsent("linger.ms", 5);
             config.putIfAbsent("compression.type", "lz4");
-            maxRequestBytes = Integer.parseInt(config.getOrDefault("max.request.size", 1_048_576).toString());
+            maxRequestBytes =
+                    Integer.parseInt(config.getOrDefault("max.request.size", 1_048_576).toString());
             return transactional ? takeOver(config) : connect(config);
         } catch (Exception e) {
             throw Cluster.explain(e);

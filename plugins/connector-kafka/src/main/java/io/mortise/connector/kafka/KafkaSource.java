@@ -52,20 +52,27 @@ final class KafkaSource implements SourceConnector {
         List<Setting> settings = new ArrayList<>(Cluster.settings(CONSUMER));
         settings.add(Setting.list(TOPICS, "Comma-separated remote topics to read.").in("Records"));
         settings.add(
-                Setting.text(PATTERN, "A regular expression that selects remote topics by their whole name.")
+                Setting.text(
+                                PATTERN,
+                                "A regular expression that selects remote topics by their whole"
+                                        + " name.")
                         .in("Records"));
         settings.add(
                 Setting.text(TOPIC, "The local topic; ${topic} is the remote topic name.")
                         .orElse("${topic}")
                         .in("Records"));
         settings.add(
-                Setting.text(PARTITION, "Whether to partition by key or keep the remote partition number.")
+                Setting.text(
+                                PARTITION,
+                                "Whether to partition by key or keep the remote partition number.")
                         .oneOf("key", "same")
                         .orElse("key")
                         .in("Records"));
         settings.add(
-                Setting.text(BEGIN, "Whether the first start reads existing records (earliest) or only "
-                        + "new ones (latest).")
+                Setting.text(
+                                BEGIN,
+                                "Whether the first start reads existing records (earliest) or only "
+                                        + "new ones (latest).")
                         .oneOf("earliest", "latest")
                         .orElse("earliest")
                         .in("Records"));
@@ -92,7 +99,8 @@ final class KafkaSource implements SourceConnector {
             Pattern.compile(settings.text(PATTERN));
         } catch (PatternSyntaxException e) {
             faults.add(
-                    new SettingFault(PATTERN, "is not a valid regular expression: " + e.getDescription()));
+                    new SettingFault(
+                            PATTERN, "is not a valid regular expression: " + e.getDescription()));
         }
         return faults;
     }

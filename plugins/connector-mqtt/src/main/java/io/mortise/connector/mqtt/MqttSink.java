@@ -33,8 +33,10 @@ final class MqttSink implements SinkConnector {
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Remote.settings());
         settings.add(
-                Setting.text(Remote.QOS, "The QoS of published messages: 1 (at least once) or 2 (exactly once "
-                        + "on the wire).")
+                Setting.text(
+                                Remote.QOS,
+                                "The QoS of published messages: 1 (at least once) or 2 (exactly"
+                                        + " once on the wire).")
                         .oneOf("1", "2")
                         .orElse("1")
                         .in("Messages"));

@@ -39,7 +39,10 @@ final class PropertyMapping {
         }
         for (UserProperty property : properties.getUserProperties()) {
             String name = property.getKey();
-            add(headers, RESERVED_NAMES.matcher(name).matches() ? ESCAPE + name : name, property.getValue());
+            add(
+                    headers,
+                    RESERVED_NAMES.matcher(name).matches() ? ESCAPE + name : name,
+                    property.getValue());
         }
         return headers;
     }

@@ -58,8 +58,10 @@ final class Remote {
                         .in("Messages"),
                 Setting.text(REMOTE, "The prefix that remote topics have and local topics do not.")
                         .in("Messages"),
-                Setting.text(BRIDGE, "Set the same name on a sink and a source so that messages are not "
-                        + "forwarded back to their origin.")
+                Setting.text(
+                                BRIDGE,
+                                "Set the same name on a sink and a source so that messages are not "
+                                        + "forwarded back to their origin.")
                         .in("Messages"));
     }
 

@@ -38,7 +38,9 @@ final class Connection {
                 Setting.text("service.url", "pulsar://HOST:PORT or pulsar+ssl://HOST:PORT.")
                         .need()
                         .in(GROUP),
-                Setting.text("auth.token", "The authentication token of a Pulsar user.").hidden().in(GROUP),
+                Setting.text("auth.token", "The authentication token of a Pulsar user.")
+                        .hidden()
+                        .in(GROUP),
                 Setting.text("tls.trust.certs", "File with the certificates to trust, in PEM.")
                         .in(GROUP));
     }

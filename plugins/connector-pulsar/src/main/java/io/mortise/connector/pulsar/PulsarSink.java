@@ -34,7 +34,9 @@ final class PulsarSink implements SinkConnector {
     public List<Setting> settings() {
         List<Setting> settings = new ArrayList<>(Connection.settings());
         settings.add(
-                Setting.text("pulsar.topic", "The destination topic in Pulsar; ${topic} is the record's topic.")
+                Setting.text(
+                                "pulsar.topic",
+                                "The destination topic in Pulsar; ${topic} is the record's topic.")
                         .orElse(TOPIC));
         settings.add(
                 Setting.flag(

@@ -49,7 +49,9 @@ final class PulsarSource implements SourceConnector {
                         "The name of the durable Pulsar subscription. Default: the "
                                 + "connector name and the broker id."));
         settings.add(
-                Setting.integer("prefetch", "The number of messages per partition to buffer in memory.")
+                Setting.integer(
+                                "prefetch",
+                                "The number of messages per partition to buffer in memory.")
                         .between(1, 10_000)
                         .orElse("500"));
         settings.add(

@@ -163,7 +163,9 @@ record ParquetColumn(PrimitiveType type, String typeName, Function<JsonNode, Obj
         int scale = Integer.parseInt(parts.group(2));
         if (precision < 1 || precision > MAX_PRECISION || scale > precision) {
             throw new IllegalArgumentException(
-                    type + " must have a precision of 1 to 38, and a scale no greater than the precision");
+                    type
+                            + " must have a precision of 1 to 38, and a scale no greater than the"
+                            + " precision");
         }
         return new ParquetColumn(
                 optional(BINARY).as(decimalType(scale, precision)).named(name),

@@ -131,7 +131,8 @@ final class RecordLines implements ObjectFormat {
                 }
             } while (!parser.getParsingContext().inRoot() && parser.nextToken() != null);
             if (parser.nextToken() != null) {
-                throw new RecordMappingException("the value has extra content after the end of the JSON");
+                throw new RecordMappingException(
+                        "the value has extra content after the end of the JSON");
             }
         }
     }

@@ -42,13 +42,17 @@ final class S3Sink implements SinkConnector {
                                 "endpoint",
                                 "http://HOST:PORT of an S3-compatible store such as MinIO.")
                         .in(CONNECTION),
-                Setting.text("region", "The region of the bucket.").orElse("us-east-1").in(CONNECTION),
+                Setting.text("region", "The region of the bucket.")
+                        .orElse("us-east-1")
+                        .in(CONNECTION),
                 Setting.text("access.key.id", "The access key ID.").need().in(CONNECTION),
                 Setting.text("secret.access.key", "The secret access key.")
                         .need()
                         .hidden()
                         .in(CONNECTION),
-                Setting.text("session.token", "The token of temporary credentials.").hidden().in(CONNECTION),
+                Setting.text("session.token", "The token of temporary credentials.")
+                        .hidden()
+                        .in(CONNECTION),
                 Setting.text(
                                 "addressing",
                                 "Whether the bucket name is sent in the path or the"
@@ -96,7 +100,9 @@ final class S3Sink implements SinkConnector {
                         .oneOf("none", "gzip", "snappy", "zstd")
                         .orElse("none")
                         .in(OBJECTS),
-                Setting.integer("object.max.records", "The record count at which an object is written.")
+                Setting.integer(
+                                "object.max.records",
+                                "The record count at which an object is written.")
                         .between(1, 10_000_000)
                         .orElse("100000")
                         .in(OBJECTS),

@@ -306,7 +306,7 @@ final class S3SinkTask implements SinkTask {
                         "object "
                                 + name
                                 + " already exists and is not this connector's: give"
-                                        + " object.name a unique prefix");
+                                + " object.name a unique prefix");
             }
             if (!Long.toString(object.firstMillis()).equals(found.get(FIRST_TIMESTAMP))) {
                 throw new RefusedException(
@@ -314,7 +314,7 @@ final class S3SinkTask implements SinkTask {
                         "object "
                                 + name
                                 + " holds other records, for example because the topic"
-                                        + " was recreated: give object.name another prefix");
+                                + " was recreated: give object.name another prefix");
             }
             return Long.parseLong(next);
         } catch (SdkException failure) {

@@ -43,7 +43,8 @@ public final class AvroFormat implements RecordFormat {
         try {
             schema = new Schema.Parser().parse(settings.text("schema"));
         } catch (AvroRuntimeException e) {
-            throw new IllegalArgumentException("schema is not a valid Avro schema: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "schema is not a valid Avro schema: " + e.getMessage(), e);
         }
         RegistryPrefix prefix = RegistryPrefix.of(settings);
         var encoder = new AvroEncoder();
@@ -55,7 +56,9 @@ public final class AvroFormat implements RecordFormat {
                     return FormatJson.write(new AvroDecoder(value).all(schema));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException(
-                            "the value does not match the Avro schema: " + e.getMessage() + prefix.hint(bytes),
+                            "the value does not match the Avro schema: "
+                                    + e.getMessage()
+                                    + prefix.hint(bytes),
                             e);
                 }
             }

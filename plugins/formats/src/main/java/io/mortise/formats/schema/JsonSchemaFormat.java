@@ -83,7 +83,8 @@ public final class JsonSchemaFormat implements RecordFormat {
             parsed.initializeValidators();
             return parsed;
         } catch (SchemaException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("schema is not a valid JSON Schema: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "schema is not a valid JSON Schema: " + e.getMessage(), e);
         }
     }
 

@@ -85,11 +85,10 @@ public final class Failures {
                             "create.{0,30} publication\\b|publication autocreation|must be owner of"
                                     + " table",
                             false,
-                            "the user is not allowed to create the publication:"
-                                    + " create it as superuser (CREATE"
-                                + " PUBLICATION dbz_publication FOR TABLE ...) or set"
-                                + " publication.autocreate.mode=filtered and let the user own the"
-                                + " tables"),
+                            "the user is not allowed to create the publication: create it as"
+                                + " superuser (CREATE PUBLICATION dbz_publication FOR TABLE ...) or"
+                                + " set publication.autocreate.mode=filtered and let the user own"
+                                + " the tables"),
                     new Known(
                             "no longer available|could not find first log|purged required binary"
                                 + " logs|resume of change stream was not possible|resume point may"

@@ -118,7 +118,8 @@ public final class SourceSettings {
             settings.add(
                     Setting.flag(
                                     UNWRAP_KEY,
-                                    "with unwrap: write keys as {\"_id\": ...}, the form that sinks need")
+                                    "with unwrap: write keys as {\"_id\": ...}, the form that sinks"
+                                            + " need")
                             .orElse("false")
                             .in("Records"));
         }
@@ -138,18 +139,23 @@ public final class SourceSettings {
                                 "masks column values: with.N.chars, hash.NAME.with.salt.SALT")
                         .in("Filters"));
         settings.add(
-                Setting.text("column.truncate.*", "truncates column values: to.N.chars").in("Filters"));
+                Setting.text("column.truncate.*", "truncates column values: to.N.chars")
+                        .in("Filters"));
         if (database != Database.MONGODB) {
             settings.add(
                     Setting.text(
                                     UNCONVERTIBLE,
-                                    "handling of a value that cannot be converted: stop (fail), or write null with (warn) or without (skip) a warning")
+                                    "handling of a value that cannot be converted: stop (fail), or"
+                                            + " write null with (warn) or without (skip) a warning")
                             .oneOf("fail", "warn", "skip")
                             .orElse("fail")
                             .in("Advanced"));
-            settings.add(Setting.text("driver.*", "properties of the JDBC driver").in("Connection"));
             settings.add(
-                    Setting.text("snapshot.select.statement.overrides.*", "snapshot query for a table")
+                    Setting.text("driver.*", "properties of the JDBC driver").in("Connection"));
+            settings.add(
+                    Setting.text(
+                                    "snapshot.select.statement.overrides.*",
+                                    "snapshot query for a table")
                             .in("Snapshot"));
         }
         return settings;

@@ -160,7 +160,9 @@ public final class LineValues {
                             .formatted(
                                     fields.size(),
                                     columns.size(),
-                                    tooLong ? TITLE_HINT : "set csv.allow.short.rows to accept it"));
+                                    tooLong
+                                            ? TITLE_HINT
+                                            : "set csv.allow.short.rows to accept it"));
         }
         ObjectNode row = FileJson.NODES.objectNode();
         for (int i = 0; i < fields.size(); i++) {

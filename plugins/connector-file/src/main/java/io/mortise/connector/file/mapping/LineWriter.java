@@ -85,7 +85,8 @@ public final class LineWriter {
         }
         for (byte each : value) {
             if (each == '\n') {
-                throw new IllegalArgumentException("the value has a line break, which format text does not allow");
+                throw new IllegalArgumentException(
+                        "the value has a line break, which format text does not allow");
             }
         }
         byte[] line = Arrays.copyOf(value, value.length + 1);

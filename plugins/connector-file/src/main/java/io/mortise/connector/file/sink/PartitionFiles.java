@@ -57,7 +57,8 @@ final class PartitionFiles {
             Position before = position.read();
             if (before.epoch() > context.epoch()) {
                 throw new RefusedException(
-                        Reason.FENCED_EPOCH, "a newer task of the connector has taken over " + partition);
+                        Reason.FENCED_EPOCH,
+                        "a newer task of the connector has taken over " + partition);
             }
             position.write(change.apply(before));
         } catch (OverlappingFileLockException e) {

@@ -3,9 +3,9 @@
 package io.mortise.connector.file.source;
 
 import io.mortise.connector.file.mapping.LineValues;
-import io.mortise.connector.file.source.LineReader.Mark;
 import io.mortise.connector.file.source.LineReader.InvalidFileException;
 import io.mortise.connector.file.source.LineReader.InvalidLineException;
+import io.mortise.connector.file.source.LineReader.Mark;
 import io.mortise.spi.connector.Settings;
 
 import org.jspecify.annotations.Nullable;
@@ -96,7 +96,8 @@ final class TailedFile implements AutoCloseable {
                 }
             }
         } catch (InvalidLineException | IllegalArgumentException e) {
-            throw new InvalidFileException("cannot read the header of " + path + ": " + e.getMessage());
+            throw new InvalidFileException(
+                    "cannot read the header of " + path + ": " + e.getMessage());
         }
         if (resume.bytes() > lines.position()) {
             lines.moveTo(resume);

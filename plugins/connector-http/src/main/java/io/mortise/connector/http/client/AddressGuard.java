@@ -90,8 +90,8 @@ public final class AddressGuard {
                                 + " resolves to "
                                 + address.getHostAddress()
                                 + ", which webhooks are not allowed to reach"
-                                        + " (plugins.connector-http.deniedAddresses in"
-                                        + " mortise.yaml)");
+                                + " (plugins.connector-http.deniedAddresses in"
+                                + " mortise.yaml)");
             }
         }
     }

@@ -103,7 +103,8 @@ public final class Webhook implements AutoCloseable {
      * Tests the connection with an OPTIONS request, which has no side effects. Many servers do not
      * support the method, but still respond.
      */
-    public WebhookResponse reach() throws IOException, InterruptedException, DeniedAddressException {
+    public WebhookResponse reach()
+            throws IOException, InterruptedException, DeniedAddressException {
         HttpRequest request =
                 request(settings)
                         .timeout(timeout)
@@ -115,7 +116,8 @@ public final class Webhook implements AutoCloseable {
     /** Sends a request, and masks the credentials in the response, as some servers echo them. */
     private WebhookResponse answer(HttpRequest request, long nowMillis)
             throws IOException, InterruptedException, DeniedAddressException {
-        WebhookResponse answer = WebhookResponse.of(exchange(request), Instant.ofEpochMilli(nowMillis));
+        WebhookResponse answer =
+                WebhookResponse.of(exchange(request), Instant.ofEpochMilli(nowMillis));
         String credentials = settings.text("authorization");
         String token = credentials.substring(credentials.lastIndexOf(' ') + 1);
         return token.isEmpty()
@@ -138,7 +140,8 @@ public final class Webhook implements AutoCloseable {
                     ? lost
                     : new IOException(failed.getCause());
         } catch (TimeoutException late) {
-            throw new HttpTimeoutException("no complete response within " + timeout.toMillis() + " ms");
+            throw new HttpTimeoutException(
+                    "no complete response within " + timeout.toMillis() + " ms");
         } finally {
             answer.cancel(true);
         }

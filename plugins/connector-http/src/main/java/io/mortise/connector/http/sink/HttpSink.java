@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http.sink;
 
-import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.connector.http.client.Signature;
 import io.mortise.connector.http.client.Webhook;
+import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Setting;
@@ -53,7 +53,9 @@ public final class HttpSink implements SinkConnector {
                         .oneOf("value", "array", "lines")
                         .orElse("value")
                         .in(REQUEST),
-                Setting.text("content.type", "Content-Type header").orElse("application/json").in(REQUEST),
+                Setting.text("content.type", "Content-Type header")
+                        .orElse("application/json")
+                        .in(REQUEST),
                 Setting.text("header.*", "a header to add to each request").in(REQUEST),
                 Setting.integer("timeout.ms", "maximum time to wait for a response")
                         .between(1, 600_000)
@@ -74,10 +76,14 @@ public final class HttpSink implements SinkConnector {
         try {
             URI url = URI.create(settings.text("url"));
             if (url.getHost() == null || !String.valueOf(url.getScheme()).matches("(?i)https?")) {
-                faults.add(new SettingFault("url", "must have the form http://HOST/PATH or https://..."));
+                faults.add(
+                        new SettingFault(
+                                "url", "must have the form http://HOST/PATH or https://..."));
             }
         } catch (IllegalArgumentException wrong) {
-            faults.add(new SettingFault("url", "is not a valid URL: escape special characters, as in %20"));
+            faults.add(
+                    new SettingFault(
+                            "url", "is not a valid URL: escape special characters, as in %20"));
         }
         if (settings.has("signing.secret")) {
             try {
@@ -91,7 +97,8 @@ public final class HttpSink implements SinkConnector {
                 Webhook.request(settings);
             } catch (IllegalArgumentException wrong) {
                 faults.add(
-                        new SettingFault("header.*", "a header cannot be sent: " + wrong.getMessage()));
+                        new SettingFault(
+                                "header.*", "a header cannot be sent: " + wrong.getMessage()));
             }
         }
         faults.addAll(

@@ -4,8 +4,8 @@ package io.mortise.connector.http.sink;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.connector.http.client.Webhook;
+import io.mortise.connector.http.client.WebhookResponse;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.PartialWriteException;

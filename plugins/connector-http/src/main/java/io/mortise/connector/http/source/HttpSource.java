@@ -38,10 +38,7 @@ public final class HttpSource implements SourceConnector {
         return List.of(
                 Setting.text("topic", "topic that receives the records").need(),
                 Setting.text("key.header", "request header whose value becomes the record's key"),
-                Setting.integer("port", "port to listen on")
-                        .need()
-                        .between(1, 65_535)
-                        .in(LISTENER),
+                Setting.integer("port", "port to listen on").need().between(1, 65_535).in(LISTENER),
                 Setting.text("bind", "address to listen on; 0.0.0.0 for all IPv4 addresses")
                         .orElse("127.0.0.1")
                         .in(LISTENER),

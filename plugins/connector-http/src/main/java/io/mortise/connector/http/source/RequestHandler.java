@@ -48,7 +48,8 @@ final class RequestHandler {
      * @param room limits the total size of pending bodies, with one permit per byte
      * @param waiting receives the records to write
      */
-    RequestHandler(TaskContext context, Semaphore room, BlockingQueue<PendingRequest.Part> waiting) {
+    RequestHandler(
+            TaskContext context, Semaphore room, BlockingQueue<PendingRequest.Part> waiting) {
         this.settings = context.settings();
         this.scheduler = context.plugin().scheduler();
         this.room = room;

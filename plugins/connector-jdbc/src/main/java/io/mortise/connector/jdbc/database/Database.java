@@ -39,7 +39,8 @@ public final class Database implements AutoCloseable {
             throws SQLException {
         Dialect dialect = Dialect.of(url);
         if (dialect == null) {
-            throw new RefusedException(Reason.INVALID_CONFIG, "connection.url does not name a supported database");
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG, "connection.url does not name a supported database");
         }
         Drivers.Lease lease = drivers.lease(dialect.driver());
         Connection connection = null;

@@ -76,7 +76,8 @@ public final class Positions {
      *
      * @return the next offset of every partition from which this connector has written records
      */
-    public Map<SinkPartition, Long> claim(Collection<SinkPartition> partitions) throws SQLException {
+    public Map<SinkPartition, Long> claim(Collection<SinkPartition> partitions)
+            throws SQLException {
         known.clear();
         Map<SinkPartition, Long> epochs = new HashMap<>();
         try (PreparedStatement select =

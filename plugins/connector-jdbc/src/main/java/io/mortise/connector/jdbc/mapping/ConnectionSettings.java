@@ -50,7 +50,8 @@ public record ConnectionSettings(String url, String user, String password) {
         } catch (DateTimeException e) {
             return List.of(
                     new SettingFault(
-                            "db.timezone", "must be a time zone such as UTC, +02:00 or Europe/Berlin"));
+                            "db.timezone",
+                            "must be a time zone such as UTC, +02:00 or Europe/Berlin"));
         }
     }
 

@@ -138,7 +138,8 @@ public final class RowMapper {
             }
         }
         if (settings.clearMissingFields()) {
-            List<Integer> unchanged = document.unchanged().stream().map(table::columnIndex).toList();
+            List<Integer> unchanged =
+                    document.unchanged().stream().map(table::columnIndex).toList();
             for (int i = given.nextClearBit(0); i < found.length; i = given.nextClearBit(i + 1)) {
                 Column column = table.columns().get(i);
                 if (!column.filledIn() && !unchanged.contains(i)) {

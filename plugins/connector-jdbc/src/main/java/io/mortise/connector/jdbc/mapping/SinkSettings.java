@@ -55,9 +55,9 @@ public record SinkSettings(
                 List.of(
                         Setting.text(
                                         "table.name.format",
-                                        "target table, optionally with a schema; ${topic} is"
-                                                + " the topic name, and ${table} is its part after the"
-                                                + " last dot")
+                                        "target table, optionally with a schema; ${topic} is the"
+                                            + " topic name, and ${table} is its part after the last"
+                                            + " dot")
                                 .orElse("${topic}")
                                 .in(TABLES),
                         Setting.flag(
@@ -68,9 +68,8 @@ public record SinkSettings(
                                 .in(TABLES),
                         Setting.flag(
                                         "auto.evolve",
-                                        "add columns for new fields, and widen a bigint"
-                                                + " column when a fraction arrives; nothing is dropped"
-                                                + " or narrowed")
+                                        "add columns for new fields, and widen a bigint column when"
+                                            + " a fraction arrives; nothing is dropped or narrowed")
                                 .orElse("false")
                                 .in(TABLES),
                         Setting.text(
@@ -81,8 +80,8 @@ public record SinkSettings(
                                 .in(ROWS),
                         Setting.text(
                                         "pk.mode",
-                                        "source of the primary key: record_key (the record's"
-                                                + " key, as text or as a JSON object) or record_value"
+                                        "source of the primary key: record_key (the record's key,"
+                                                + " as text or as a JSON object) or record_value"
                                                 + " (fields of the value)")
                                 .oneOf("record_key", "record_value")
                                 .orElse("record_key")
@@ -94,8 +93,10 @@ public record SinkSettings(
                                                 + " tombstone); requires pk.mode record_key")
                                 .orElse("false")
                                 .in(ROWS),
-                        Setting.text("unknown.fields", "how to handle fields that have no column: reject the record or"
-                                + " ignore the field")
+                        Setting.text(
+                                        "unknown.fields",
+                                        "how to handle fields that have no column: reject the"
+                                                + " record or ignore the field")
                                 .oneOf("reject", "ignore")
                                 .orElse("reject")
                                 .in(ROWS),

@@ -62,9 +62,9 @@ public record SourceSettings(
                         Setting.text(
                                         MODE,
                                         "how new rows are detected: by an increasing number"
-                                                + " (incrementing), by the time of their last change"
-                                                + " (timestamp), by both, or not at all: bulk reads"
-                                                + " everything each time")
+                                            + " (incrementing), by the time of their last change"
+                                            + " (timestamp), by both, or not at all: bulk reads"
+                                            + " everything each time")
                                 .oneOf(
                                         "incrementing",
                                         "timestamp",
@@ -91,7 +91,9 @@ public record SourceSettings(
                         Setting.text("topic", "topic of the records; ${table} is the table's name")
                                 .orElse("${table}")
                                 .in(WHAT),
-                        Setting.integer("batch.max.rows", "maximum number of rows that one query reads")
+                        Setting.integer(
+                                        "batch.max.rows",
+                                        "maximum number of rows that one query reads")
                                 .between(1, 10_000)
                                 .orElse("1000")
                                 .in(WHEN),
@@ -99,7 +101,9 @@ public record SourceSettings(
                                 .between(1, Integer.MAX_VALUE)
                                 .orElse("1000")
                                 .in(WHEN),
-                        Setting.integer("table.poll.interval.ms", "interval between checks for new tables")
+                        Setting.integer(
+                                        "table.poll.interval.ms",
+                                        "interval between checks for new tables")
                                 .between(1, Integer.MAX_VALUE)
                                 .orElse("60000")
                                 .in(WHEN),
@@ -127,14 +131,19 @@ public record SourceSettings(
             faults.add(new SettingFault(TIME, "is missing: the timestamp modes require it"));
         }
         if (!byTime && settings.has(TIME)) {
-            faults.add(new SettingFault(TIME, "applies only to the modes timestamp and timestamp+incrementing"));
+            faults.add(
+                    new SettingFault(
+                            TIME,
+                            "applies only to the modes timestamp and timestamp+incrementing"));
         }
         if (!settings.has(QUERY)) {
             if (settings.has(INCLUDE) && settings.has(EXCLUDE)) {
                 faults.add(new SettingFault(EXCLUDE, "cannot be combined with " + INCLUDE));
             }
             if (settings.has(NUMBER) && !settings.text(MODE).endsWith("incrementing")) {
-                faults.add(new SettingFault(NUMBER, "applies only to the incrementing modes: remove it"));
+                faults.add(
+                        new SettingFault(
+                                NUMBER, "applies only to the incrementing modes: remove it"));
             }
             return faults;
         }
@@ -144,7 +153,10 @@ public record SourceSettings(
             }
         }
         if (!settings.has(NUMBER)) {
-            faults.add(new SettingFault(NUMBER, "is missing: it is required to order the rows, because " + IN_QUERY));
+            faults.add(
+                    new SettingFault(
+                            NUMBER,
+                            "is missing: it is required to order the rows, because " + IN_QUERY));
         }
         if (settings.text("topic").contains("${table}") || !settings.has("topic")) {
             faults.add(

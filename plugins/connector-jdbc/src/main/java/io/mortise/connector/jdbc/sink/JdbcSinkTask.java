@@ -139,7 +139,10 @@ public final class JdbcSinkTask implements SinkTask {
         try {
             database.close();
         } catch (SQLException e) {
-            LOG.debug("connector {}: cannot close the database connection: {}", context.connector(), Database.text(e));
+            LOG.debug(
+                    "connector {}: cannot close the database connection: {}",
+                    context.connector(),
+                    Database.text(e));
         }
     }
 

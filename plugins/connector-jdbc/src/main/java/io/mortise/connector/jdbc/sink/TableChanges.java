@@ -114,7 +114,8 @@ final class TableChanges {
             if (members.entrySet().stream()
                     .noneMatch(
                             it -> it.getKey().equalsIgnoreCase(key) && !it.getValue().isNull())) {
-                throw new RecordMappingException("the record lacks the field '" + key + "', which pk.fields names");
+                throw new RecordMappingException(
+                        "the record lacks the field '" + key + "', which pk.fields names");
             }
         }
         if (settings.upsert()) {
@@ -210,7 +211,8 @@ final class TableChanges {
         }
         Table made = database.describe(name);
         if (made == null) {
-            throw new SQLException("table " + name + " no longer exists after it was created or altered");
+            throw new SQLException(
+                    "table " + name + " no longer exists after it was created or altered");
         }
         return made;
     }

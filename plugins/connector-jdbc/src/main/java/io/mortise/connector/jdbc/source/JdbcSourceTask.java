@@ -139,7 +139,10 @@ public final class JdbcSourceTask implements SourceTask {
             try {
                 now.database.close();
             } catch (SQLException e) {
-                LOG.debug("connector {}: cannot close the database connection: {}", context.connector(), Database.text(e));
+                LOG.debug(
+                        "connector {}: cannot close the database connection: {}",
+                        context.connector(),
+                        Database.text(e));
             }
         }
     }

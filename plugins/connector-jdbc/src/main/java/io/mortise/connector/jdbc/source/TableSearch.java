@@ -74,7 +74,9 @@ final class TableSearch {
 
     private void leaveOut(String name, String why) {
         if (leftOut.add(name)) {
-            LOG.warn("Skipping a table, which is checked again every table.poll.interval.ms: {}", why);
+            LOG.warn(
+                    "Skipping a table, which is checked again every table.poll.interval.ms: {}",
+                    why);
         }
     }
 

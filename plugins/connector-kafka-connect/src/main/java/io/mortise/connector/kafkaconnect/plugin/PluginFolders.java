@@ -170,7 +170,10 @@ public final class PluginFolders implements AutoCloseable {
                 places.put(file, new Place(mark, open(file)));
             }
         } catch (IOException | RuntimeException | LinkageError broken) {
-            LOG.warn("{} is not a valid Kafka Connect plugin and is ignored: {}", file, broken.toString());
+            LOG.warn(
+                    "{} is not a valid Kafka Connect plugin and is ignored: {}",
+                    file,
+                    broken.toString());
         }
     }
 

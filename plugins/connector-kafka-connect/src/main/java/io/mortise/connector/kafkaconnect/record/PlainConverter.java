@@ -22,9 +22,8 @@ import java.util.Objects;
 
 /**
  * The default converter. It writes strings and bytes unchanged, and all other data as JSON without
- * a schema. It reads JSON, with its schema if there is an envelope ({@code schema} and
- * {@code payload}). Data that is not JSON is read as a string, or as bytes if it is not valid
- * UTF-8.
+ * a schema. It reads JSON, with its schema if there is an envelope ({@code schema} and {@code
+ * payload}). Data that is not JSON is read as a string, or as bytes if it is not valid UTF-8.
  */
 final class PlainConverter implements Converter {
     private final ObjectMapper mapper =

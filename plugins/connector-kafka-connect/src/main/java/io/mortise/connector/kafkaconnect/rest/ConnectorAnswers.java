@@ -43,7 +43,10 @@ final class ConnectorAnswers {
         var defined = new Defined(call.broker().get(at(name)));
         if (!defined.ours()) {
             throw new RefusedRequest(
-                    404, "connector " + name + " is not a Kafka Connect connector: use the broker's API");
+                    404,
+                    "connector "
+                            + name
+                            + " is not a Kafka Connect connector: use the broker's API");
         }
         return defined;
     }

@@ -10,9 +10,8 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 
 /**
- * Records the transaction boundaries that a source requests with
- * {@code transaction.boundary=connector}: after a record, or after the next polled batch.
- * Thread-safe.
+ * Records the transaction boundaries that a source requests with {@code
+ * transaction.boundary=connector}: after a record, or after the next polled batch. Thread-safe.
  */
 final class Boundaries implements TransactionContext {
     private final Set<SourceRecord> commits = identities();

@@ -41,7 +41,8 @@ final class Failures {
                     new RetriableException(describe(retriable), retriable);
             case org.apache.kafka.connect.errors.RetriableException retriable ->
                     new RetriableException(describe(retriable), retriable);
-            case Exception away when isUnavailable(away) -> new RetriableException(describe(away), away);
+            case Exception away when isUnavailable(away) ->
+                    new RetriableException(describe(away), away);
             default -> new TaskFailedException(thrown);
         };
     }
@@ -58,7 +59,8 @@ final class Failures {
                     || cause instanceof SQLTransientException
                     || cause instanceof SQLRecoverableException
                     || MongoFailures.isPassing(cause)
-                    || cause instanceof SQLException refused && isUnavailable(refused.getSQLState())) {
+                    || cause instanceof SQLException refused
+                            && isUnavailable(refused.getSQLState())) {
                 return true;
             }
         }

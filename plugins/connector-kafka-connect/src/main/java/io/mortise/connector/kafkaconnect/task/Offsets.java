@@ -69,7 +69,8 @@ final class Offsets implements OffsetStorageReader {
         try {
             return MAPPER.readValue(offset, OBJECT);
         } catch (JsonProcessingException foreign) {
-            throw new DataException("the committed position is not a JSON object: " + offset, foreign);
+            throw new DataException(
+                    "the committed position is not a JSON object: " + offset, foreign);
         }
     }
 

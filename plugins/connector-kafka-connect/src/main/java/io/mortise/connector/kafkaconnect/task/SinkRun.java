@@ -280,7 +280,10 @@ final class SinkRun {
                                 bench.definition().name(),
                                 partition);
                     } else if (offset.offset() > next) {
-                        LOG.warn("Ignoring commit of {} at undelivered offset {}", partition, offset.offset());
+                        LOG.warn(
+                                "Ignoring commit of {} at undelivered offset {}",
+                                partition,
+                                offset.offset());
                     } else if (put.containsKey(partition)) {
                         safe.put(partition, offset.offset());
                     }

@@ -22,8 +22,10 @@ public final class DriverThreads {
             end.setAccessible(true); // the driver has no public API for this
             end.invoke(PowerOfTwoBufferPool.DEFAULT);
         } catch (ReflectiveOperationException e) {
-            LOG.warn("Cannot stop the MongoDB driver's buffer pruning thread; the plugin's classes"
-                    + " stay loaded until the broker restarts", e);
+            LOG.warn(
+                    "Cannot stop the MongoDB driver's buffer pruning thread; the plugin's classes"
+                            + " stay loaded until the broker restarts",
+                    e);
         }
     }
 }

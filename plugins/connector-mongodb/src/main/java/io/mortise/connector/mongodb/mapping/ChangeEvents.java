@@ -78,7 +78,8 @@ final class ChangeEvents {
     static @Nullable WriteModel<BsonDocument> change(BsonValue id, @Nullable BsonValue description)
             throws RecordMappingException {
         if (!(description instanceof BsonDocument what)) {
-            throw new RecordMappingException("the event has neither the full document nor an updateDescription");
+            throw new RecordMappingException(
+                    "the event has neither the full document nor an updateDescription");
         }
         List<BsonDocument> pipeline = PathUpdates.pipeline(what);
         if (!pipeline.isEmpty()) {

@@ -74,7 +74,8 @@ final class DebeziumEvents {
     private static BsonValue id(SinkRecord source, BsonDocument event)
             throws RecordMappingException {
         if (source.key() == null) {
-            throw new RecordMappingException("the event has no key; check that the source table has a primary key");
+            throw new RecordMappingException(
+                    "the event has no key; check that the source table has a primary key");
         }
         BsonDocument key = payload(JsonToBson.document(source.key()));
         boolean ofMongo =

@@ -220,8 +220,8 @@ public final class JsonToBson {
         String json = unicode(text.toString());
         if (FINE_DATE.matcher(json).lookingAt()) {
             throw new RecordMappingException(
-                    "a $date has more digits than the milliseconds that MongoDB keeps; send"
-                            + " the time as text, and name its field in date.fields to truncate it");
+                    "a $date has more digits than the milliseconds that MongoDB keeps; send the"
+                            + " time as text, and name its field in date.fields to truncate it");
         }
         try {
             return BsonDocument.parse(json).get("value");

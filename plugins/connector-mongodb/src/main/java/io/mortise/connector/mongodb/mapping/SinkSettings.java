@@ -45,14 +45,17 @@ public final class SinkSettings {
                 Clients.URI,
                 TrustedCertificates.SETTING,
                 Setting.text(DATABASE, "The database to write to.").need().in(Clients.GROUP),
-                Setting.text(COLLECTION, "The collection to write to; ${topic} stands for the record's topic.")
+                Setting.text(
+                                COLLECTION,
+                                "The collection to write to; ${topic} stands for the record's"
+                                        + " topic.")
                         .orElse("${topic}")
                         .in("Documents"),
                 Setting.text(
                                 ID_STRATEGY,
-                                "The source of a document's _id: the value's own _id or else"
-                                        + " topic, partition and offset (position), the record's key"
-                                        + " (key), or fields of the value (fields).")
+                                "The source of a document's _id: the value's own _id or else topic,"
+                                    + " partition and offset (position), the record's key (key), or"
+                                    + " fields of the value (fields).")
                         .oneOf(BY_POSITION, BY_KEY, BY_FIELDS)
                         .orElse(BY_POSITION)
                         .in("Documents"),

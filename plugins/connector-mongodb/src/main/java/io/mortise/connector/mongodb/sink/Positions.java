@@ -110,7 +110,9 @@ final class Positions {
             if (Failures.duplicate(e)) {
                 throw new RefusedException(
                         Reason.FENCED_EPOCH,
-                        "a newer task of connector " + connector + " has taken over this task's partitions");
+                        "a newer task of connector "
+                                + connector
+                                + " has taken over this task's partitions");
             }
             throw e;
         }

@@ -130,7 +130,9 @@ final class MongoSourceTask implements SourceTask {
     public List<SourcePosition> positions() {
         BsonDocument token = changes == null || copy != null ? null : changes.token();
         long now = context.plugin().clock().nanoTime();
-        if (token == null || token.equals(lastReportedToken) || lastReportedToken != null && now - toldAt < IDLE_NANOS) {
+        if (token == null
+                || token.equals(lastReportedToken)
+                || lastReportedToken != null && now - toldAt < IDLE_NANOS) {
             return List.of();
         }
         lastReportedToken = token;

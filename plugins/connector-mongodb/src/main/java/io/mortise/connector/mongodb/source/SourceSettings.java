@@ -42,9 +42,9 @@ final class SourceSettings {
         return List.of(
                 Clients.URI,
                 TrustedCertificates.SETTING,
-                Setting.text(DATABASE, "The database to read; all of them if not set.")
+                Setting.text(DATABASE, "The database to read; all of them if not set.").in(WHAT),
+                Setting.text(COLLECTION, "The collection to read; all of them if not set.")
                         .in(WHAT),
-                Setting.text(COLLECTION, "The collection to read; all of them if not set.").in(WHAT),
                 Setting.text(
                                 STARTUP,
                                 "Where a new connector starts: with the changes from now on"
@@ -55,8 +55,8 @@ final class SourceSettings {
                         .in(WHAT),
                 Setting.text(
                                 PIPELINE,
-                                "Aggregation stages to apply to change events, as a JSON"
-                                        + " array: [{\"$match\": {\"operationType\": \"insert\"}}].")
+                                "Aggregation stages to apply to change events, as a JSON array:"
+                                        + " [{\"$match\": {\"operationType\": \"insert\"}}].")
                         .in(WHAT),
                 Setting.text(
                                 TOPIC,

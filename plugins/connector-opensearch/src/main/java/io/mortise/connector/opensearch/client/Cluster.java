@@ -190,7 +190,8 @@ public final class Cluster implements AutoCloseable {
                     ? lost
                     : new IOException(failed.getCause());
         } catch (TimeoutException late) {
-            throw new IOException("no complete response within " + timeout.toSeconds() + " s", late);
+            throw new IOException(
+                    "no complete response within " + timeout.toSeconds() + " s", late);
         } finally {
             answer.cancel(true);
         }

@@ -65,7 +65,9 @@ public final class ActionMapper {
         }
         if (byKey && !isId(source.key())) {
             return action.refused(
-                    "the key is not a valid _id, which must be 1 to " + MAX_ID_BYTES + " bytes of UTF-8");
+                    "the key is not a valid _id, which must be 1 to "
+                            + MAX_ID_BYTES
+                            + " bytes of UTF-8");
         }
         if (source.value() == null && !deletes) {
             return action.refused(

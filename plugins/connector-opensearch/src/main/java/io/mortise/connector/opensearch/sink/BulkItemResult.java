@@ -77,7 +77,8 @@ record BulkItemResult(Kind kind, String why) {
             return new BulkItemResult(Kind.BUSY, why);
         }
         if (status == 401 || status == 403 || type.equals("index_not_found_exception")) {
-            throw new RefusedException(Reason.INVALID_CONFIG, "the cluster refuses the write: " + why);
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG, "the cluster refuses the write: " + why);
         }
         boolean invalid =
                 DOCUMENT_ERROR.matcher(type).find() && !CLUSTER_STATE.matcher(reason).lookingAt();

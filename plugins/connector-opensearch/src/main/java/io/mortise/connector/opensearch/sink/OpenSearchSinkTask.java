@@ -95,7 +95,8 @@ final class OpenSearchSinkTask implements SinkTask {
             attempt = left.size() < before ? 0 : attempt + 1;
             if (!left.isEmpty()) {
                 if (attempt == ATTEMPTS) {
-                    throw new RetriableException("the cluster is not accepting documents at the moment: " + busy, null);
+                    throw new RetriableException(
+                            "the cluster is not accepting documents at the moment: " + busy, null);
                 }
                 long pause = FIRST_PAUSE_MILLIS << attempt;
                 TimeUnit.MILLISECONDS.sleep(context.plugin().random().nextLong(pause / 2, pause));

@@ -55,8 +55,10 @@ public final class SinkSettings {
                         .orElse("0")
                         .onlyIf(TYPE + "=" + STREAM)
                         .in(WHERE),
-                Setting.integer(EXPIRE, "The seconds after its last write at which a key expires, or 0 for "
-                        + "never.")
+                Setting.integer(
+                                EXPIRE,
+                                "The seconds after its last write at which a key expires, or 0 for "
+                                        + "never.")
                         .between(0, Integer.MAX_VALUE)
                         .orElse("0")
                         .in(WHERE));
@@ -72,7 +74,8 @@ public final class SinkSettings {
         }
         if (settings.text(TYPE).equals(CHANNEL) && settings.integer(EXPIRE) > 0) {
             faults.add(
-                    new SettingFault(EXPIRE, "does not apply to a channel, which stores no messages"));
+                    new SettingFault(
+                            EXPIRE, "does not apply to a channel, which stores no messages"));
         }
         return faults;
     }

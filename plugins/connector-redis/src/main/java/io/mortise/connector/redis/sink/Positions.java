@@ -67,9 +67,7 @@ final class Positions {
             if (epoch != null && Long.parseLong(text(epoch)) > context.epoch()) {
                 throw new RefusedException(
                         Reason.FENCED_EPOCH,
-                        "a later task of connector "
-                                + context.connector()
-                                + " has taken over");
+                        "a later task of connector " + context.connector() + " has taken over");
             }
         }
     }

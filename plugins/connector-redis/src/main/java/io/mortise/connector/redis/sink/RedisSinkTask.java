@@ -227,7 +227,10 @@ final class RedisSinkTask implements SinkTask {
 
     private RetriableException contended() {
         return new RetriableException(
-                "other tasks of connector " + context.connector() + " keep starting and aborting this task's transactions", null);
+                "other tasks of connector "
+                        + context.connector()
+                        + " keep starting and aborting this task's transactions",
+                null);
     }
 
     private static String describe(RejectedRecord rejected) {
@@ -241,7 +244,7 @@ final class RedisSinkTask implements SinkTask {
                 + ": "
                 + rejected.why()
                 + " (errors.tolerance is none; fix the key or the setting, then restart"
-                        + " the connector)";
+                + " the connector)";
     }
 
     @Override

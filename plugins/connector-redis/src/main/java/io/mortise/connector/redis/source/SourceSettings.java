@@ -45,14 +45,14 @@ final class SourceSettings {
                 TrustedCertificates.SETTING,
                 Setting.list(
                                 CHANNELS,
-                                "Channels to subscribe to; * and ? in a name are "
-                                        + "wildcards.")
+                                "Channels to subscribe to; * and ? in a name are " + "wildcards.")
                         .need(),
                 topic("channel"));
     }
 
     private static Setting topic(String of) {
-        return Setting.text(TOPIC, "The destination topic; " + NAME + " is the name of the " + of + ".")
+        return Setting.text(
+                        TOPIC, "The destination topic; " + NAME + " is the name of the " + of + ".")
                 .orElse(NAME);
     }
 

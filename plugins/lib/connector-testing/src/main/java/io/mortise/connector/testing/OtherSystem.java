@@ -47,6 +47,7 @@ public interface OtherSystem extends AutoCloseable {
 
     /** Makes the server reject writes until the returned object is closed. */
     default AutoCloseable enter(Mode mode, String place) throws Exception {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support the mode " + mode);
+        throw new UnsupportedOperationException(
+                getClass().getSimpleName() + " does not support the mode " + mode);
     }
 }

@@ -1,0 +1,37 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.delivery.append;
+
+import io.mortise.spi.security.Security;
+
+import org.jspecify.annotations.Nullable;
+
+/** A publishing client, as seen by the {@code Publisher}. Confined to the client's event loop. */
+public interface PublishingClient extends Security.Client {
+    /**
+     * Returns true if the protocol has already authorized the publish, so topic rules are not
+     * checked.
+     */
+    default boolean authorized() {
+        return false;
+    }
+
+    /**
+     * Returns the client id in UTF-8 if readers need to know the message's publisher, otherwise
+     * null.
+     */
+    byte @Nullable [] origin();
+
+    /** Returns the order of the client's publishes; the same object at each call. */
+    PublishSequence sequence();
+
+    /**
+     * Applies backpressure: the client should not publish until {@link #resumed}. Calls are
+     * counted.
+     */
+    void stalled();
+
+    /** Releases the backpressure of one call to {@link #stalled}. */
+    void resumed();
+}

@@ -1,0 +1,110 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.delivery.feed;
+
+import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.spi.broker.Subscription;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A recipient of a message, with the combined options of its matching subscriptions. The message is
+ * delivered once, at the highest granted QoS and with all subscription identifiers (MQTT 5.0,
+ * 3.3.4).
+ */
+public final class Target {
+    private static final int[] NONE = {};
+
+    private final Subscriber subscriber;
+    private final List<Subscription> matching;
+    private final int maximumQos;
+    private final boolean retainAsPublished;
+    private final int[] identifiers;
+    private final boolean local;
+    private final @Nullable Target forOwn;
+    boolean allowed;
+
+    private Target(Subscriber subscriber, List<Subscription> matching, @Nullable Target forOwn) {
+        this.subscriber = subscriber;
+        this.matching = matching;
+        this.forOwn = forOwn;
+        int qos = 0;
+        boolean keepRetain = false;
+        boolean everyLocal = true;
+        List<Integer> found = new ArrayList<>(0);
+        for (Subscription subscription : matching) {
+            qos = Math.max(qos, subscription.maximumQos());
+            keepRetain |= subscription.retainAsPublished();
+            everyLocal &= !subscription.noLocal();
+            if (subscription.identifier() > 0) {
+                found.add(subscription.identifier());
+            }
+        }
+        this.maximumQos = qos;
+        this.retainAsPublished = keepRetain;
+        this.local = everyLocal;
+        this.identifiers =
+                found.isEmpty() ? NONE : found.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    /** Combines the subscriptions of one subscriber. The list is empty if it is not a session. */
+    public static Target of(Subscriber subscriber, List<Subscription> matching) {
+        List<Subscription> local = matching.stream().filter(s -> !s.noLocal()).toList();
+        Target own =
+                local.size() == matching.size() || local.isEmpty()
+                        ? null
+                        : new Target(subscriber, local, null);
+        return new Target(subscriber, matching, own);
+    }
+
+    /** Returns the target of those subscriptions that pass a test, or null if none does. */
+    public @Nullable Target restrictedTo(Predicate<Subscription> test) {
+        List<Subscription> passing = matching.stream().filter(test).toList();
+        return passing.isEmpty() ? null : of(subscriber, passing);
+    }
+
+    /** Returns the subscriber that owns the subscriptions. */
+    public Subscriber subscriber() {
+        return subscriber;
+    }
+
+    /** Returns the highest granted QoS. */
+    public int maximumQos() {
+        return maximumQos;
+    }
+
+    /** Returns true if the retain flag is delivered as published. */
+    public boolean retainAsPublished() {
+        return retainAsPublished;
+    }
+
+    /** Returns the subscription identifiers. The caller must not modify the array. */
+    public int[] identifiers() {
+        return identifiers;
+    }
+
+    /**
+     * Returns true if the access rules allowed the subscriber to read the address at the last
+     * check.
+     */
+    public boolean allowed() {
+        return allowed;
+    }
+
+    /**
+     * Returns the target that applies to a message, or null if the session published the message
+     * itself and all its matching subscriptions have No Local set.
+     */
+    public @Nullable Target forMessage(RecordView record) {
+        boolean own =
+                !local
+                        && subscriber instanceof ClientSubscriber client
+                        && record.publishedBy(client.clientId());
+        return own ? forOwn : this;
+    }
+}

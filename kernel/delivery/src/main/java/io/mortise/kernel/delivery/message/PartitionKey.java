@@ -1,0 +1,15 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.delivery.message;
+
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Partition;
+
+/** Identifies a partition for the lifetime of its topic. */
+public record PartitionKey(TopicId topic, int index) {
+    /** Returns the key of a partition. */
+    public static PartitionKey of(Partition partition) {
+        return new PartitionKey(partition.topic().id(), partition.index());
+    }
+}

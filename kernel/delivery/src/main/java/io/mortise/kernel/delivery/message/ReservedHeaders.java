@@ -1,0 +1,102 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.delivery.message;
+
+import io.mortise.kernel.record.HeaderCursor;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * The decoded values of the broker's reserved headers of a record ({@link
+ * io.mortise.spi.record.HeaderNames}). An instance is reused for successive records. Not
+ * thread-safe.
+ */
+final class ReservedHeaders {
+    private static final long MILLIS_PER_SECOND = 1000;
+
+    /** The number of reserved headers, including those that this class does not decode. */
+    int count;
+
+    int qos;
+    boolean retained;
+    boolean utf8;
+    boolean refused;
+
+    /** The lifetime, or -1 if the message never expires. */
+    long lifetimeMillis;
+
+    /** The due time, or 0 if the message is due immediately. */
+    long dueMillis;
+
+    int priority;
+
+    /** The buffer index of the publisher's client id. */
+    int originIndex;
+
+    /** The length of the publisher's client id, or -1 if there is none. */
+    int originLength;
+
+    /** Resets the values to those of a record without reserved headers. */
+    void clear() {
+        count = 0;
+        qos = 1;
+        retained = false;
+        utf8 = false;
+        refused = false;
+        lifetimeMillis = -1;
+        dueMillis = 0;
+        priority = 0;
+        originLength = -1;
+    }
+
+    /**
+     * Returns true if the cursor is at a reserved header. The result is only meaningful for batches
+     * that the broker built.
+     */
+    static boolean is(HeaderCursor header) {
+        int at = header.nameIndex();
+        return header.nameLength() == 3
+                && header.buffer().getByte(at) == 'm'
+                && header.buffer().getByte(at + 1) == '.';
+    }
+
+    /** Decodes the reserved headers among the cursor's remaining headers. */
+    void load(HeaderCursor headers) {
+        while (headers.next()) {
+            if (is(headers)) {
+                count++;
+                load(headers, (char) headers.buffer().getByte(headers.nameIndex() + 2));
+            }
+        }
+    }
+
+    private void load(HeaderCursor header, char kind) {
+        ByteBuf buffer = header.buffer();
+        int at = header.valueIndex();
+        int length = header.valueLength();
+        switch (kind) {
+            case 'q' -> qos = length == 1 ? buffer.getByte(at) & 3 : 1;
+            case 'r' -> retained = true;
+            case 'n' -> refused = true;
+            case 'u' -> utf8 = true;
+            case 'x' -> lifetimeMillis = lifetimeMillis(buffer, at, length);
+            case 'd' -> dueMillis = length == Long.BYTES ? buffer.getLong(at) : 0;
+            case 'p' -> priority = length == 1 ? buffer.getUnsignedByte(at) : 0;
+            case 'o' -> {
+                originIndex = at;
+                originLength = length;
+            }
+            default -> {
+                // Other components decode this header.
+            }
+        }
+    }
+
+    private static long lifetimeMillis(ByteBuf buffer, int at, int length) {
+        return switch (length) {
+            case Integer.BYTES -> MILLIS_PER_SECOND * buffer.getUnsignedInt(at);
+            case Long.BYTES -> Math.max(-1, buffer.getLong(at));
+            default -> -1;
+        };
+    }
+}

@@ -1,0 +1,325 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.delivery.publish;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.append.PartitionWriter;
+import io.mortise.kernel.delivery.append.Placement;
+import io.mortise.kernel.delivery.append.Publish;
+import io.mortise.kernel.delivery.append.PublishingClient;
+import io.mortise.kernel.delivery.append.SequencedListener;
+import io.mortise.kernel.delivery.append.TopicRoute;
+import io.mortise.kernel.delivery.message.MessageHeaders;
+import io.mortise.kernel.delivery.message.SingleMessage;
+import io.mortise.kernel.routing.AddressMapping;
+import io.mortise.kernel.routing.Murmur2;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AckLevel;
+import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.PublishCallback;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.runtime.MemoryBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * Publishes for the clients of one tenant on one event loop. It authorizes each message, selects
+ * its partition, encodes it, and combines one loop iteration's messages for a partition into a
+ * batch. A publish to a topic that is being created waits without blocking other clients, and the
+ * messages of one client keep their order. Confined to that event loop.
+ */
+public final class Publisher {
+    private static final int PLACEMENTS = 4096;
+
+    private final DeliveryServices services;
+    private final TenantId tenant;
+    private final LoopTurn turn;
+    private final TopicRoutes routes;
+    private final RetainedSink retained;
+    private final RetainedBacklog retainedBacklog;
+    private final UnstoredFanout unstored;
+    private final ExactlyOnceGate marks;
+    private final @Nullable DelayedPublishes delayed;
+    private final MessageHeaders headers = new MessageHeaders();
+    private final @Nullable Placement[] placements = new @Nullable Placement[PLACEMENTS];
+
+    public Publisher(
+            DeliveryServices services,
+            TenantId tenant,
+            LoopTurn turn,
+            RetainedSink retained,
+            UnstoredFanout unstored,
+            ExactlyOnceGate marks) {
+        this.services = services;
+        this.tenant = tenant;
+        this.turn = turn;
+        this.retained = retained;
+        this.retainedBacklog = new RetainedBacklog(services);
+        this.unstored = unstored;
+        this.marks = marks;
+        this.delayed = services.held() == null ? null : new DelayedPublishes(services.held(), turn);
+        this.routes = new TopicRoutes(services, tenant, turn, this);
+    }
+
+    /**
+     * Publishes a message.
+     *
+     * @param message the message; ownership of its payload always passes to this method
+     * @param exactlyOnce the identity of an exactly-once publish, or null
+     * @param callback called once on the event loop, never before this method returns: at QoS 0
+     *     when the offset is assigned, otherwise when the message is durable
+     * @param sequenced notified of the offset before {@code callback} is called
+     */
+    public void publish(
+            PublishingClient who,
+            Message message,
+            byte @Nullable [] exactlyOnce,
+            @Nullable PublishCallback callback,
+            @Nullable SequencedListener sequenced) {
+        if (who.sequence().isWaiting()) {
+            defer(new Publish(who, message, exactlyOnce, callback, sequenced));
+            return;
+        }
+        Address address = message.address();
+        int slot = slot(address);
+        Placement place = placements[slot];
+        long version = services.security().version();
+        if (place != null && place.address.equals(address) && place.allowed(who, version)) {
+            if (exactlyOnce == null) {
+                write(place, who, message, null, callback, sequenced);
+            } else {
+                append(place, new Publish(who, message, exactlyOnce, callback, sequenced));
+            }
+            return;
+        }
+        Publish publish = new Publish(who, message, exactlyOnce, callback, sequenced);
+        Refusal refusal = PublishRules.address(services, who, address);
+        if (refusal != null) {
+            turn.loop().execute(() -> publish.refuse(refusal));
+            return;
+        }
+        route(publish, slot, version);
+    }
+
+    /** Queues a publish behind the client's earlier ones. Its topic is created in the meantime. */
+    private void defer(Publish publish) {
+        PublishingClient who = publish.who();
+        Address address = publish.message().address();
+        Refusal refusal = PublishRules.address(services, who, address);
+        if (refusal != null) {
+            turn.loop().execute(() -> publish.refuse(refusal));
+            return;
+        }
+        byte[] bytes = address.bytes();
+        int end = AddressMapping.levelEnd(bytes, 0, bytes.length);
+        TopicRoute route = routes.find(new String(bytes, 0, end, UTF_8), who);
+        who.sequence().defer(who, () -> resumePublish(publish, route));
+    }
+
+    private static int slot(Address address) {
+        return address.hashCode() * 0x9E3779B9 >>> 20; // the top 12 bits select one of 4 096 slots
+    }
+
+    private void route(Publish publish, int slot, long rulesVersion) {
+        Address address = publish.message().address();
+        byte[] bytes = address.bytes();
+        int end = AddressMapping.levelEnd(bytes, 0, bytes.length);
+        TopicRoute route = routes.find(new String(bytes, 0, end, UTF_8), publish.who());
+        switch (route.state) {
+            case READY -> {
+                Placement place = place(address, route, end);
+                place.allow(publish.who(), rulesVersion, services.security().knowsIds());
+                placements[slot] = place;
+                append(place, publish);
+            }
+            case CREATING -> {
+                route.waiting.add(publish);
+                publish.who().sequence().hold();
+                publish.who().stalled();
+            }
+            case UNSTORED -> unstored(publish);
+            case REFUSED -> {
+                Refusal refusal = Objects.requireNonNull(route.refusal);
+                turn.loop().execute(() -> publish.refuse(refusal));
+            }
+        }
+    }
+
+    private static Placement place(Address address, TopicRoute route, int firstLevelEnd) {
+        byte[] bytes = address.bytes();
+        int keyFrom = route.catchAll ? 0 : Math.min(bytes.length, firstLevelEnd + 1);
+        boolean nullKey = !route.catchAll && firstLevelEnd == bytes.length;
+        int keyLength = nullKey ? -1 : bytes.length - keyFrom;
+        int count = route.writers.length;
+        int partition =
+                nullKey
+                        ? Murmur2.partition(bytes, 0, bytes.length, count)
+                        : Murmur2.partition(bytes, keyFrom, keyLength, count);
+        return new Placement(address, route, route.writers[partition], keyFrom, keyLength);
+    }
+
+    private void append(Placement place, Publish publish) {
+        Topic topic = place.route.topic;
+        if (publish.exactlyOnce() == null || topic == null) {
+            write(place, publish);
+        } else {
+            int partition = place.writer.index();
+            publish.who().sequence().hold();
+            marks.before(
+                    turn,
+                    topic,
+                    partition,
+                    generation -> {
+                        SequencedListener listener = publish.sequenced();
+                        if (listener != null) {
+                            listener.entered(topic, partition, generation);
+                        }
+                        write(place, publish);
+                        publish.who().sequence().release();
+                    });
+        }
+    }
+
+    private void write(Placement place, Publish publish) {
+        write(
+                place,
+                publish.who(),
+                publish.message(),
+                publish.exactlyOnce(),
+                publish.callback(),
+                publish.sequenced());
+    }
+
+    private void write(
+            Placement place,
+            PublishingClient who,
+            Message message,
+            byte @Nullable [] exactlyOnce,
+            @Nullable PublishCallback told,
+            @Nullable SequencedListener heard) {
+        PartitionWriter writer = place.writer;
+        long now = services.clock().wallMillis();
+        headers.encode(message, who.origin(), exactlyOnce);
+        if (delayed != null && (headers.dueMillis() > now || writer.delayMillis() > 0)) {
+            delayed.hold(place, new Publish(who, message, exactlyOnce, told, heard), headers, now);
+            return;
+        }
+        PublishCallback callback = told;
+        SequencedListener sequenced = heard;
+        if (message.retained()) {
+            Refusal refusal = retained.admit(tenant, place.address);
+            if (refusal != null) {
+                Publish refused = new Publish(who, message, exactlyOnce, told, heard);
+                turn.loop().execute(() -> refused.refuse(refusal));
+                return;
+            }
+            int bytes =
+                    place.address.bytes().length
+                            + headers.bytes().readableBytes()
+                            + message.payload().readableBytes();
+            message.payload().retain();
+            RetainedPublish both =
+                    new RetainedPublish(
+                            turn,
+                            retained,
+                            services.scheduler(),
+                            message,
+                            retainedBacklog.add(who, bytes),
+                            now,
+                            callback,
+                            sequenced);
+            callback = both;
+            sequenced = both;
+        }
+        writer.append(
+                who.sequence(),
+                now,
+                place.address.bytes(),
+                place.keyFrom,
+                place.keyLength,
+                message.payload(),
+                headers.bytes(),
+                headers.count(),
+                message.qos() == 0 ? AckLevel.SEQUENCED : AckLevel.DURABLE,
+                callback,
+                sequenced);
+        writer.by(who);
+        boolean tiny = message.payload().readableBytes() <= MemoryBudget.TINY_BYTES;
+        message.payload().release();
+        // A writer is only found to be blocked at the end of the loop iteration. By then,
+        // publishers with a partition each would all have added another batch.
+        PartitionWriter full = writer.blocked() ? writer : tiny ? null : turn.lastOfManyBlocked();
+        if (full != null) {
+            who.stalled();
+            full.whenOpen(who::resumed);
+        }
+    }
+
+    private void unstored(Publish publish) {
+        Refusal refusal = PublishRules.unstored(publish.message());
+        if (refusal != null) {
+            turn.loop().execute(() -> publish.refuse(refusal));
+            return;
+        }
+        unstored.deliver(
+                SingleMessage.encode(unretained(publish.message()), services.clock().wallMillis()));
+        publish.message().payload().release();
+        PublishCallback callback = publish.callback();
+        if (callback != null) {
+            turn.loop().execute(() -> callback.completed(null));
+        }
+    }
+
+    /** Returns the message without the retain flag, because an unstored message is not retained. */
+    private static Message unretained(Message it) {
+        return new Message(
+                it.address(), it.payload(), it.headers(), it.qos(), false, it.expirySeconds());
+    }
+
+    /** Resumes the publishes that waited for a topic whose creation has succeeded or failed. */
+    void resumePublish(TopicRoute route) {
+        Publish publish = route.waiting.poll();
+        while (publish != null) {
+            resumePublish(publish, route);
+            publish.who().sequence().release();
+            publish.who().resumed();
+            publish = route.waiting.poll();
+        }
+    }
+
+    /**
+     * Resumes a publish. The access rules are checked again, because they may have changed during
+     * the wait.
+     */
+    private void resumePublish(Publish publish, TopicRoute route) {
+        Address address = publish.message().address();
+        long version = services.security().version();
+        boolean refused = route.state == TopicRoute.State.REFUSED;
+        Refusal refusal =
+                refused ? route.refusal : PublishRules.address(services, publish.who(), address);
+        if (refusal == null) {
+            route(publish, slot(address), version);
+        } else {
+            publish.refuse(refusal);
+        }
+    }
+
+    /** Clears the cached placements, which may be out of date. */
+    void forget() {
+        Arrays.fill(placements, null);
+    }
+
+    /** Stops listening for topic changes. */
+    public void close() {
+        routes.close();
+    }
+}

@@ -51,7 +51,7 @@ final class ActiveMessages extends MessageSource {
         waiting(lines.size(), 0);
     }
 
-    private void restoreLease(PartitionState from, long offset, Leases.Stored lease) {
+    private void restoreLease(PartitionState from, long offset, StoredLease lease) {
         if (!from.left().remove(offset)) {
             from.done().add(offset); // Recovery has yet to read it, and must skip it.
         }
@@ -88,7 +88,7 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    QueueReader queue() {
+    public QueueState queue() {
         return backlog.queue();
     }
 
@@ -97,13 +97,18 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    Dispatcher dispatcher() {
+    public Dispatcher dispatcher() {
         return queue().dispatcher();
     }
 
     @Override
-    PartitionKey key() {
+    public PartitionKey key() {
         return backlog.key();
+    }
+
+    @Override
+    public boolean isActive() {
+        return true;
     }
 
     ReadyQueues lines() {
@@ -123,7 +128,7 @@ final class ActiveMessages extends MessageSource {
     MessageAttributes getOrCreateAttributes() {
         MessageAttributes known = messageAttributes;
         if (known == null) {
-            known = new MessageAttributes(queue().executor(), this::due, this::expired);
+            known = new MessageAttributes(queue().executor().times(), this::due, this::expired);
             messageAttributes = known;
         }
         return known;
@@ -217,17 +222,14 @@ final class ActiveMessages extends MessageSource {
         return true;
     }
 
-    /**
-     * Returns the arrival number of the oldest ready message, or {@link Long#MAX_VALUE} if no
-     * message is ready.
-     */
-    long oldestArrival() {
+    @Override
+    public long oldestArrival() {
         ReadyQueue oldest = lines.oldest(getOrCreateAttributes());
         return oldest == null ? Long.MAX_VALUE : getOrCreateAttributes().arrival(oldest.first());
     }
 
-    /** Drops the oldest ready message if the queue exceeds its length limit. */
-    void dropOldest() {
+    @Override
+    public void dropOldest() {
         ReadyQueue oldest = lines.oldest(getOrCreateAttributes());
         if (oldest != null) {
             trim(oldest, oldest.first());
@@ -259,46 +261,46 @@ final class ActiveMessages extends MessageSource {
     // Dispatching.
 
     @Override
-    boolean waits() {
+    public boolean waits() {
         return backlog.progress().behind() || lines.size() > 0;
     }
 
     @Override
-    boolean isBlocked() {
+    public boolean isBlocked() {
         return order != null
                 && !backlog.progress().behind()
                 && order.next(lines.of(0).waiting(), 0) < 0;
     }
 
     @Override
-    int top() {
+    public int top() {
         return lines.top();
     }
 
     @Override
-    void collect(int minPriority, List<ReadyQueue> into) {
+    public void collect(int minPriority, List<ReadyQueue> into) {
         lines.collect(minPriority, into);
     }
 
     @Override
-    boolean isSearching() {
+    public boolean isSearching() {
         return backlog.progress().isCatchingUp();
     }
 
     @Override
-    boolean step(boolean hands) {
+    public boolean step(boolean hands) {
         boolean more = backlog.progress().catchUp();
         return lines.step(hands) || more;
     }
 
     @Override
-    long next(ReadyQueue line, long from) {
+    public long next(ReadyQueue line, long from) {
         Offsets waiting = line.waiting();
         return order == null ? waiting.next(from) : order.next(waiting, from);
     }
 
     @Override
-    boolean take(ReadyQueue from, RecordView record, boolean hands) {
+    public boolean take(ReadyQueue from, RecordView record, boolean hands) {
         if (over(record, 0)) {
             from.remove(record.offset());
             die(record.offset(), DeathReason.EXPIRED);
@@ -341,22 +343,22 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    long ttlMillis() {
+    public long ttlMillis() {
         return options().messageTtlMillis();
     }
 
     @Override
-    boolean plain() {
+    public boolean plain() {
         return messageAttributes == null && order == null && inFlight.returns().isEmpty();
     }
 
     @Override
-    void waiting(long more, long bytes) {
+    public void waiting(long more, long bytes) {
         queue().limits().ready(more, bytes);
     }
 
     @Override
-    void gone(long offset) {
+    public void gone(long offset) {
         forget(offset);
         inFlight.forget(offset);
     }
@@ -371,20 +373,20 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    void requireSnapshot() {
+    public void requireSnapshot() {
         backlog.changes().retell();
         backlog.changed();
     }
 
     @Override
-    long sizeBytes(long offset) {
+    public long sizeBytes(long offset) {
         return messageAttributes == null ? 0 : messageAttributes.sizeBytes(offset);
     }
 
     // In-flight messages.
 
     @Override
-    void handOut(long offset, AttachedConsumer consumer) {
+    public void handOut(long offset, AttachedConsumer consumer) {
         inFlight.give(offset);
         if (order != null) {
             order.give(offset, consumer);
@@ -393,8 +395,8 @@ final class ActiveMessages extends MessageSource {
         backlog.changed();
     }
 
-    /** Leases a message that its consumer has given up. */
-    void lease(long offset, long token, long millis) {
+    @Override
+    public void lease(long offset, long token, long millis) {
         if (order != null) {
             order.lease(offset);
         }
@@ -426,17 +428,17 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    int returns(long offset) {
+    public int returns(long offset) {
         return inFlight.returns(offset);
     }
 
     @Override
-    @Nullable DeathReason death(long offset) {
+    public @Nullable DeathReason death(long offset) {
         return null;
     }
 
     @Override
-    void done(long offset) {
+    public void done(long offset) {
         if (inFlight.end(offset)) {
             queue().limits().inFlight(-1);
         }
@@ -445,7 +447,7 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    void reject(long offset) {
+    public void reject(long offset) {
         if (inFlight.end(offset)) {
             queue().limits().inFlight(-1);
             die(offset, DeathReason.REJECTED);
@@ -453,7 +455,7 @@ final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    void requeue(long offset, ReturnReason how) {
+    public void requeue(long offset, ReturnReason how) {
         if (!inFlight.end(offset)) {
             return;
         }
@@ -482,7 +484,7 @@ final class ActiveMessages extends MessageSource {
     void countReturn(long offset) {
         int count = inFlight.comeBack(offset);
         queue().counters().returned.add(1);
-        if (queue().notes().durable()) {
+        if (queue().writer().durable()) {
             backlog.changes().comeBack(offset, count);
         }
         backlog.changed();

@@ -28,7 +28,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
 
     private static final long MAX_BYTES_UNDER_WAY = 256 * 1024;
 
-    private final QueueReader queue;
+    private final QueueState queue;
     private final boolean forDead;
     private final ConsumerEndpoint end;
     private final Predicate<Address> readable;
@@ -78,7 +78,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
      * @param readable tests whether the consumer is authorized to read an address
      */
     AttachedConsumer(
-            QueueReader queue, boolean forDead, ConsumerEndpoint end, Predicate<Address> readable) {
+            QueueState queue, boolean forDead, ConsumerEndpoint end, Predicate<Address> readable) {
         this.queue = queue;
         this.forDead = forDead;
         this.end = end;
@@ -118,7 +118,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
                 .execute(
                         () -> {
                             drain();
-                            queue.notes().whenDurable(refusal -> then.run());
+                            queue.writer().whenDurable(refusal -> then.run());
                         });
     }
 
@@ -161,7 +161,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             }
             case TAKE -> {
                 long take = ++asked;
-                queue.upToDate(() -> lookedUp(take));
+                queue.owner().upToDate(() -> lookedUp(take));
             }
             case PREFETCH -> prefetch = (int) number;
             case CANCEL -> {
@@ -199,7 +199,7 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
                 reserved.add(settle(at), offset);
             }
         }
-        queue.notes().whenDurable(_ -> wanted.answer().complete(reserved));
+        queue.writer().whenDurable(_ -> wanted.answer().complete(reserved));
     }
 
     private MessageSource settle(int at) {
@@ -251,10 +251,9 @@ final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     }
 
     private void lease(int at) {
-        if (at >= 0 && queue.overTopic() && unsettled.source(at) instanceof ActiveMessages active) {
+        if (at >= 0 && queue.overTopic() && unsettled.source(at).isActive()) {
             long offset = unsettled.offset(at);
-            settle(at);
-            active.lease(offset, leaseToken, renewMillis);
+            settle(at).lease(offset, leaseToken, renewMillis);
         } else {
             renew(at, renewMillis);
         }

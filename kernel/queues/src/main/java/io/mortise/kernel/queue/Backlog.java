@@ -8,6 +8,7 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.StoredQueue.PartitionState;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.queue.DeathReason;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * active and dead messages. All other records before that position are settled or never belonged to
  * the queue. Confined to the queue's executor ({@link QueueExecutor}).
  */
-final class Backlog {
-    private final QueueReader queue;
+final class Backlog extends QueueStateWriter.Entry {
+    private final QueueState queue;
     private final PartitionKey key;
     private final ReadPosition progress;
     private final PartitionChanges changes = new PartitionChanges();
@@ -25,10 +26,7 @@ final class Backlog {
     private @Nullable DeadLetters dead;
     private boolean lost;
 
-    /** True if this backlog has changes that must be written to the state log. */
-    boolean dirty;
-
-    Backlog(QueueReader queue, PartitionKey key, PartitionState from) {
+    Backlog(QueueState queue, PartitionKey key, PartitionState from) {
         this.queue = queue;
         this.key = key;
         this.progress = new ReadPosition(queue, from, queue.start(key));
@@ -38,7 +36,7 @@ final class Backlog {
         }
     }
 
-    QueueReader queue() {
+    QueueState queue() {
         return queue;
     }
 
@@ -76,7 +74,7 @@ final class Backlog {
 
     /** Keeps a message as a dead letter. */
     void addDeadLetter(long offset, DeathReason reason) {
-        if (queue.notes().durable()) {
+        if (queue.writer().durable()) {
             changes.die(DeadLetters.level(reason), offset);
         }
         dead().add(offset, reason);
@@ -86,7 +84,7 @@ final class Backlog {
     /** Records that an active or dead message has left the queue for good. */
     void settled(long offset) {
         active.inFlight().forget(offset);
-        if (queue.notes().durable()) {
+        if (queue.writer().durable()) {
             changes.settle(offset);
         }
         changed();
@@ -111,7 +109,7 @@ final class Backlog {
         active.inFlight().cut(end);
         if (progress.beforeStart(end)) {
             queue.startAt(key, end);
-            queue.executor().execute(queue.notes()::writeSnapshot);
+            queue.executor().execute(queue.writer()::writeSnapshot);
         }
         return progress.cut(end);
     }
@@ -131,10 +129,10 @@ final class Backlog {
 
     /** Returns true if no active or dead message remains. */
     private boolean empty() {
-        boolean none = dead == null || dead.size() == 0 && !dead.listed;
+        boolean none = dead == null || dead.size() == 0 && !dead.isListed();
         return none
                 && active.size() == 0
-                && !active.listed
+                && !active.isListed()
                 && active.inFlight().returns().isEmpty();
     }
 
@@ -151,12 +149,12 @@ final class Backlog {
                 && !progress.beforeStart(progress.feed().committed())
                 && !progress.position().inTransaction()
                 && active.inFlight().handed() <= progress.looked()
-                && !queue.idleMark().beyond(key, progress.looked());
+                && !queue.idleCheckpoint().beyond(key, progress.looked());
     }
 
     /** Returns true if this backlog is idle and, for a durable queue, was written as idle. */
     boolean mayRest() {
-        return idle() && !dirty && (changes.idle() || !queue.notes().durable());
+        return idle() && !isDirty() && (changes.idle() || !queue.writer().durable());
     }
 
     /** Closes this backlog because its topic was deleted or it is no longer needed. */
@@ -184,8 +182,13 @@ final class Backlog {
         return changes;
     }
 
+    @Override
+    protected void writeUpdate(ByteBuf out) {
+        BacklogEvents.writeUpdate(out, this);
+    }
+
     void changed() {
-        queue.notes().dirty(this);
+        queue.writer().dirty(this);
     }
 
     /**

@@ -29,13 +29,13 @@ final class Backlogs {
     /** Up to this many stored partition states take no more heap than the running queue. */
     private static final int COVERED_PLACES = 8;
 
-    private final QueueReader queue;
+    private final QueueState queue;
     private Map<PartitionKey, Backlog> busy = Collections.emptyMap();
 
     /** The idle partitions. The list is immutable because many queues share it. */
     private List<IdlePartition> resting = List.of();
 
-    Backlogs(QueueReader queue) {
+    Backlogs(QueueState queue) {
         this.queue = queue;
     }
 
@@ -112,12 +112,22 @@ final class Backlogs {
         List<IdlePartition> left = new ArrayList<>(resting.size());
         for (IdlePartition each : resting) {
             if (which.test(each)) {
-                add(each.wake(queue));
+                add(recreate(each.feed()));
             } else {
                 left.add(each);
             }
         }
         rest(left);
+    }
+
+    /** Recreates the backlog for a queue that may have messages in this partition again. */
+    private Backlog recreate(Feed feed) {
+        PartitionState place = new PartitionState();
+        place.lookAsIdle(feed.committed());
+        Backlog made = new Backlog(queue, feed.key(), place);
+        made.progress().follow(feed, place.looked);
+        made.changes().notedIdle(place.looked);
+        return made;
     }
 
     private void rest(List<IdlePartition> rows) {
@@ -130,9 +140,18 @@ final class Backlogs {
     }
 
     private long recoveryBytes(List<IdlePartition> rows) {
-        return queue.notes().durable()
+        return queue.writer().durable()
                 ? (long) STORED_PLACE_BYTES * Math.max(0, rows.size() - COVERED_PLACES)
                 : 0;
+    }
+
+    /** Returns the estimated heap usage of the active messages in bytes. */
+    long sizeBytes() {
+        long bytes = 0;
+        for (Backlog each : busy.values()) {
+            bytes += each.active().sizeBytes();
+        }
+        return bytes;
     }
 
     /** Called once, when the queue has ended. */
@@ -180,7 +199,7 @@ final class Backlogs {
     /** Visits the first needed offset of each idle partition in which a filter may match. */
     void eachResting(Visitor visitor) {
         for (IdlePartition each : resting) {
-            if (queue.filters().mayMatchIn(each.feed().topic())) {
+            if (queue.owner().mayMatchIn(each.feed().topic())) {
                 visitor.place(each.key(), each.feed().neededFrom());
             }
         }

@@ -61,8 +61,8 @@ final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
         this.listener = listener;
     }
 
-    void attach(AttachedConsumer lanes) {
-        attached = lanes;
+    void attach(AttachedConsumer consumer) {
+        attached = consumer;
     }
 
     /** See {@link ReservedMessages#of}. */
@@ -228,9 +228,9 @@ final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     // Consumer commands.
 
     private void want(ConsumerCommands.Kind kind, long number) {
-        AttachedConsumer lanes = attached;
-        if (lanes != null && commands.add(kind, number)) {
-            lanes.wanted();
+        AttachedConsumer consumer = attached;
+        if (consumer != null && commands.add(kind, number)) {
+            consumer.wanted();
         }
     }
 
@@ -290,11 +290,11 @@ final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     @Override
     public CompletionStage<Void> settled() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        AttachedConsumer lanes = attached;
-        if (lanes == null) {
+        AttachedConsumer consumer = attached;
+        if (consumer == null) {
             done.complete(null);
         } else {
-            lanes.settled(() -> execute(() -> done.complete(null)));
+            consumer.settled(() -> execute(() -> done.complete(null)));
         }
         return done;
     }

@@ -94,57 +94,77 @@ final class DeadLetters extends MessageSource {
     }
 
     @Override
-    QueueReader queue() {
+    public QueueState queue() {
         return backlog.queue();
     }
 
     @Override
-    Dispatcher dispatcher() {
+    public Dispatcher dispatcher() {
         return queue().deadLetterDispatcher();
     }
 
     @Override
-    PartitionKey key() {
+    public PartitionKey key() {
         return backlog.key();
     }
 
     @Override
-    boolean waits() {
+    public boolean isActive() {
+        return false;
+    }
+
+    @Override
+    public long oldestArrival() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void dropOldest() {
+        throw new IllegalStateException("the length limit does not apply to dead letters");
+    }
+
+    @Override
+    public void lease(long offset, long token, long millis) {
+        throw new IllegalStateException("a dead letter cannot be leased");
+    }
+
+    @Override
+    public boolean waits() {
         return !line.isEmpty();
     }
 
     @Override
-    boolean isBlocked() {
+    public boolean isBlocked() {
         return false;
     }
 
     @Override
-    int top() {
+    public int top() {
         return 0;
     }
 
     @Override
-    void collect(int minPriority, List<ReadyQueue> into) {
+    public void collect(int minPriority, List<ReadyQueue> into) {
         into.add(line);
     }
 
     @Override
-    boolean isSearching() {
+    public boolean isSearching() {
         return false;
     }
 
     @Override
-    boolean step(boolean hands) {
+    public boolean step(boolean hands) {
         return hands && line.step(true);
     }
 
     @Override
-    long next(ReadyQueue line, long from) {
+    public long next(ReadyQueue line, long from) {
         return line.waiting().next(from);
     }
 
     @Override
-    boolean take(ReadyQueue from, RecordView record, boolean hands) {
+    public boolean take(ReadyQueue from, RecordView record, boolean hands) {
         if (hands && queue().dispatcher().mayHaveExpiredBefore(record)) {
             queue().dispatcher().scheduleDispatch();
             dispatcher().resumeAfterPause();
@@ -161,44 +181,44 @@ final class DeadLetters extends MessageSource {
     }
 
     @Override
-    long ttlMillis() {
+    public long ttlMillis() {
         return -1;
     }
 
     @Override
-    boolean plain() {
+    public boolean plain() {
         return false;
     }
 
     @Override
-    void waiting(long more, long bytes) {
+    public void waiting(long more, long bytes) {
         queue().limits().dead(more);
     }
 
     @Override
-    void gone(long offset) {
+    public void gone(long offset) {
         reasons.remove(offset);
         backlog.settled(offset);
     }
 
     @Override
-    void requireSnapshot() {
+    public void requireSnapshot() {
         backlog.active().requireSnapshot();
     }
 
     @Override
-    long sizeBytes(long offset) {
+    public long sizeBytes(long offset) {
         return 0;
     }
 
     @Override
-    void handOut(long offset, AttachedConsumer consumer) {
+    public void handOut(long offset, AttachedConsumer consumer) {
         inFlight.add(offset);
         queue().limits().dead(1);
     }
 
     @Override
-    void done(long offset) {
+    public void done(long offset) {
         if (inFlight.remove(offset)) {
             queue().limits().dead(-1);
         }
@@ -207,12 +227,12 @@ final class DeadLetters extends MessageSource {
     }
 
     @Override
-    void reject(long offset) {
+    public void reject(long offset) {
         requeue(offset, ReturnReason.FAILED);
     }
 
     @Override
-    void requeue(long offset, ReturnReason how) {
+    public void requeue(long offset, ReturnReason how) {
         if (inFlight.remove(offset)) {
             queue().limits().dead(-1);
             dispatcher().deaths().clear();
@@ -225,12 +245,12 @@ final class DeadLetters extends MessageSource {
     }
 
     @Override
-    int returns(long offset) {
+    public int returns(long offset) {
         return backlog.active().returns(offset);
     }
 
     @Override
-    @Nullable DeathReason death(long offset) {
+    public @Nullable DeathReason death(long offset) {
         int level = reasons.of(offset);
         return level == 0 ? null : REASONS.get(level - 1);
     }

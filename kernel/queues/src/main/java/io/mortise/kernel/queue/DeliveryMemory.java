@@ -23,14 +23,14 @@ final class DeliveryMemory implements MemoryBudget.Holder {
      */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final QueueExecutor lane;
+    private final QueueExecutor executor;
     private final Runnable onGranted;
     private @Nullable Reservation reservation;
     private int reservedBytes;
     private long serial;
 
-    DeliveryMemory(QueueExecutor lane, Runnable onGranted) {
-        this.lane = lane;
+    DeliveryMemory(QueueExecutor executor, Runnable onGranted) {
+        this.executor = executor;
         this.onGranted = onGranted;
     }
 
@@ -43,7 +43,7 @@ final class DeliveryMemory implements MemoryBudget.Holder {
         Reservation known = reservation;
         if (known == null || (known.isGranted() && bytes > reservedBytes)) {
             release();
-            known = lane.services().memory().reserve(bytes, lane::execute, this);
+            known = executor.services().memory().reserve(bytes, executor::execute, this);
             known.received(Long.MAX_VALUE);
             reservedBytes = bytes;
             serial++;
@@ -55,7 +55,7 @@ final class DeliveryMemory implements MemoryBudget.Holder {
     @Override
     public void granted() {
         long granted = serial;
-        lane.later(
+        executor.later(
                 () -> {
                     if (serial == granted) {
                         release();

@@ -21,7 +21,7 @@ import java.util.List;
 final class Dispatcher {
     private static final long PAUSE_NANOS = 1_000_000;
 
-    private final QueueReader queue;
+    private final QueueState queue;
     private final Consumers consumers;
 
     /** The sources that have pending work. */
@@ -33,10 +33,12 @@ final class Dispatcher {
     private boolean pausing;
     private boolean trimming;
 
-    Dispatcher(QueueReader queue, Consumers consumers) {
+    Dispatcher(QueueState queue, Consumers consumers) {
         this.queue = queue;
         this.consumers = consumers;
-        this.merge = new BacklogMerge(queue.executor().delivery(), queue, this::scheduleDispatch);
+        this.merge =
+                new BacklogMerge(
+                        queue.executor().delivery(), queue.owner(), this::scheduleDispatch);
     }
 
     Consumers consumers() {
@@ -65,14 +67,14 @@ final class Dispatcher {
     }
 
     /** Returns the source with the oldest ready message, or null if no message is ready. */
-    @Nullable ActiveMessages oldest() {
-        ActiveMessages oldest = null;
+    @Nullable MessageSource oldest() {
+        MessageSource oldest = null;
         long least = Long.MAX_VALUE;
         for (MessageSource each : waiting) {
-            long arrival = each instanceof ActiveMessages active ? active.oldestArrival() : least;
+            long arrival = each.oldestArrival();
             if (arrival < least) {
                 least = arrival;
-                oldest = (ActiveMessages) each;
+                oldest = each;
             }
         }
         return oldest;
@@ -112,7 +114,7 @@ final class Dispatcher {
         if (queue.ended()) {
             return;
         }
-        queue.executor().delivery().beginBacklogRun(queue);
+        queue.executor().delivery().beginBacklogRun(queue.owner());
         boolean more = queue.isFifo() ? dispatchInOrder() : stepEach(true);
         queue.executor().delivery().endRun();
         if (more) {
@@ -139,7 +141,7 @@ final class Dispatcher {
 
     private boolean dispatchInOrder() {
         merge.reset();
-        trimming = waiting.peek() instanceof ActiveMessages && queue.limits().overflows();
+        trimming = !waiting.isEmpty() && waiting.element().isActive() && queue.limits().overflows();
         boolean searching = hasSeveralSources() && isSearching();
         int priority = highest();
         boolean more = false;

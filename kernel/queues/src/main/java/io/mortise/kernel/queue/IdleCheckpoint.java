@@ -23,21 +23,32 @@ import java.util.Map;
  * backup is consistent too. Confined to the executor of those queues.
  */
 final class IdleCheckpoint {
+    /** A queue that a checkpoint covers. */
+    interface Member {
+        QueueStateWriter writer();
+
+        /**
+         * Stores the partitions that are no longer idle, so that no checkpoint skips their
+         * messages.
+         */
+        void storeActivePartitions();
+    }
+
     /** The number of new records in a partition that justifies a new checkpoint. */
     private static final long DUE = 1_000;
 
-    private final QueueExecutor lane;
+    private final QueueExecutor executor;
     private final StateLog<QueueRecord> log;
     private final String key;
     private @Nullable Map<PartitionKey, Long> noted;
     private boolean noting;
 
     IdleCheckpoint(
-            QueueExecutor lane,
+            QueueExecutor executor,
             TenantId tenant,
             StateLog<QueueRecord> log,
             StateLog.Shard<QueueRecord> shard) {
-        this.lane = lane;
+        this.executor = executor;
         this.log = log;
         this.key = key(tenant, log, shard);
     }
@@ -80,17 +91,16 @@ final class IdleCheckpoint {
         return noted().getOrDefault(partition, 0L) > looked;
     }
 
-    /** Writes a new checkpoint if one is due. */
-    void move() {
+    /** Writes a new checkpoint for the given queues if one is due. */
+    void move(List<? extends Member> queues) {
         Map<PartitionKey, Long> looked = looked();
-        List<QueueReader> queues =
-                lane.holds().queues().stream().filter(it -> equals(it.idleMark())).toList();
-        if (noting || !due(looked) || queues.stream().noneMatch(it -> it.notes().durable())) {
+        if (noting || !due(looked) || queues.stream().noneMatch(it -> it.writer().durable())) {
             return;
         }
         noting = true;
-        queues.forEach(QueueReader::noteWoken);
-        List<QueueReader> telling = queues.stream().filter(it -> it.notes().underWay()).toList();
+        queues.forEach(Member::storeActivePartitions);
+        List<? extends Member> telling =
+                queues.stream().filter(it -> it.writer().underWay()).toList();
         int[] missing = {telling.size() + 1};
         QueueStateWriter.Confirmation told =
                 refusal -> {
@@ -99,14 +109,14 @@ final class IdleCheckpoint {
                         note(looked);
                     }
                 };
-        telling.forEach(each -> each.notes().whenDurable(told));
+        telling.forEach(each -> each.writer().whenDurable(told));
         told.completed(null);
     }
 
     private Map<PartitionKey, Long> looked() {
         Map<PartitionKey, Long> looked = new HashMap<>(noted());
-        looked.keySet().removeIf(it -> lane.services().topics().find(it.topic()) == null);
-        for (Feed each : lane.delivery().feeds().all()) {
+        looked.keySet().removeIf(it -> executor.services().topics().find(it.topic()) == null);
+        for (Feed each : executor.delivery().feeds().all()) {
             looked.put(each.key(), each.committed());
         }
         return looked;
@@ -124,7 +134,7 @@ final class IdleCheckpoint {
     }
 
     private void note(Map<PartitionKey, Long> looked) {
-        lane.notes().append(key, QueueEvents.mark(looked), refusal -> noted(looked, refusal));
+        executor.writer().append(key, QueueEvents.mark(looked), refusal -> noted(looked, refusal));
     }
 
     private void noted(Map<PartitionKey, Long> looked, @Nullable Refusal refusal) {

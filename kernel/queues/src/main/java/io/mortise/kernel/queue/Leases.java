@@ -5,17 +5,12 @@ package io.mortise.kernel.queue;
 import io.mortise.spi.queue.QueueLease;
 import io.netty.buffer.ByteBuf;
 
-import java.util.Map;
-
 /**
  * The messages of one partition that are in flight until a wall-clock time, independently of any
  * consumer (docs/adr/0069-leases-in-the-queue-log.md). Confined to the queue's executor ({@link
  * QueueExecutor}).
  */
 final class Leases {
-    /** A lease as it is stored. */
-    record Stored(long token, long untilMillis) {}
-
     private final Backlog backlog;
     private final OffsetTable tokens = new OffsetTable();
     private final MessageTimes deadlines;
@@ -34,7 +29,7 @@ final class Leases {
     }
 
     /** Restores a lease during recovery. */
-    void restore(long offset, Stored lease) {
+    void restore(long offset, StoredLease lease) {
         tokens.put(offset, lease.token());
         deadlines.add(offset, lease.untilMillis());
         interrupted.add(offset);
@@ -103,7 +98,7 @@ final class Leases {
     }
 
     private void markChanged(long offset) {
-        if (backlog.queue().notes().durable()) {
+        if (backlog.queue().writer().durable()) {
             changed.add(offset);
             backlog.changed();
         }
@@ -145,14 +140,5 @@ final class Leases {
         rows.write(out, token -> token);
         times.write(out, millis -> millis);
         changed.clear();
-    }
-
-    /** Applies the output of {@link #write} to the stored leases of a partition. */
-    static void read(ByteBuf in, Map<Long, Stored> leases) {
-        Offsets.read(in).each(leases::remove);
-        var tokens = new OffsetTable();
-        OffsetTable.read(in, tokens::put);
-        OffsetTable.read(
-                in, (offset, millis) -> leases.put(offset, new Stored(tokens.get(offset), millis)));
     }
 }

@@ -4,6 +4,7 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.kernel.timer.TimerService;
 import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayList;
@@ -29,9 +30,10 @@ final class MessageAttributes {
     /** The expiry times of messages that have their own. */
     final MessageTimes expiries;
 
-    MessageAttributes(QueueExecutor lane, MessageTimes.Reached due, MessageTimes.Reached expired) {
-        dues = new MessageTimes(lane.times(), due);
-        expiries = new MessageTimes(lane.times(), expired);
+    MessageAttributes(
+            TimerService<Timed> times, MessageTimes.Reached due, MessageTimes.Reached expired) {
+        dues = new MessageTimes(times, due);
+        expiries = new MessageTimes(times, expired);
     }
 
     /** Returns true if a message has attributes that must be recorded. */

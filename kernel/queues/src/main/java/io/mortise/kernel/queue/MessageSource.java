@@ -19,28 +19,45 @@ abstract class MessageSource {
     /** True if this source is in its dispatcher's list of sources with pending work. */
     boolean listed;
 
-    abstract QueueReader queue();
+    /** Returns true if a dispatcher has pending work for this source. */
+    public final boolean isListed() {
+        return listed;
+    }
 
-    abstract Dispatcher dispatcher();
+    public abstract QueueState queue();
 
-    abstract PartitionKey key();
+    public abstract Dispatcher dispatcher();
+
+    public abstract PartitionKey key();
+
+    /** Returns true for active messages, and false for dead letters. */
+    public abstract boolean isActive();
 
     // Ready messages.
 
+    /**
+     * Returns the arrival number of the oldest ready message, or {@link Long#MAX_VALUE} if the
+     * length limit can drop none.
+     */
+    public abstract long oldestArrival();
+
+    /** Drops the oldest ready message if the queue exceeds its length limit. */
+    public abstract void dropOldest();
+
     /** Returns true if this source has ready messages or unread records. */
-    abstract boolean waits();
+    public abstract boolean waits();
 
     /** Returns true if no ready message can be delivered until another message is settled. */
-    abstract boolean isBlocked();
+    public abstract boolean isBlocked();
 
     /** Returns the highest priority among the ready messages. */
-    abstract int top();
+    public abstract int top();
 
     /** Adds the non-empty ready queues of {@code minPriority} and above to {@code into}. */
-    abstract void collect(int minPriority, List<ReadyQueue> into);
+    public abstract void collect(int minPriority, List<ReadyQueue> into);
 
     /** Returns true if older records of the partition still have to be searched for messages. */
-    abstract boolean isSearching();
+    public abstract boolean isSearching();
 
     /**
      * Performs one step of reading and dispatching.
@@ -48,10 +65,10 @@ abstract class MessageSource {
      * @param hands true if a consumer has capacity
      * @return true if another step should follow immediately
      */
-    abstract boolean step(boolean hands);
+    public abstract boolean step(boolean hands);
 
     /** Returns the first deliverable offset of a ready queue at or after {@code from}, or -1. */
-    abstract long next(ReadyQueue line, long from);
+    public abstract long next(ReadyQueue line, long from);
 
     /**
      * Processes a message that was read for a ready queue.
@@ -59,46 +76,49 @@ abstract class MessageSource {
      * @param hands true if the message may be delivered
      * @return false if the message and all later ones must wait; true if it was removed or skipped
      */
-    abstract boolean take(ReadyQueue line, RecordView record, boolean hands);
+    public abstract boolean take(ReadyQueue line, RecordView record, boolean hands);
 
     /** Returns the queue's message time to live in milliseconds, or -1 if unlimited. */
-    abstract long ttlMillis();
+    public abstract long ttlMillis();
 
     /** Returns true if no per-message state exists, so that offsets can be removed in bulk. */
-    abstract boolean plain();
+    public abstract boolean plain();
 
     /** Adjusts the number and size of ready messages by the given, possibly negative, amounts. */
-    abstract void waiting(long more, long bytes);
+    public abstract void waiting(long more, long bytes);
 
     /** Removes the state of a ready message that was dropped or deleted from the log. */
-    abstract void gone(long offset);
+    public abstract void gone(long offset);
 
     /** Requires a snapshot at the next write, because the changes cannot be stored as a delta. */
-    abstract void requireSnapshot();
+    public abstract void requireSnapshot();
 
     /** Returns a message's payload size in bytes, or 0 if it is not tracked. */
-    abstract long sizeBytes(long offset);
+    public abstract long sizeBytes(long offset);
 
     // In-flight messages.
 
     /** Records that a message was delivered to a consumer. */
-    abstract void handOut(long offset, AttachedConsumer consumer);
+    public abstract void handOut(long offset, AttachedConsumer consumer);
+
+    /** Leases an {@linkplain #isActive active} message that its consumer has given up. */
+    public abstract void lease(long offset, long token, long millis);
 
     /** Removes a message that was acknowledged or is to be discarded. */
-    abstract void done(long offset);
+    public abstract void done(long offset);
 
     /** Handles a consumer's rejection of a message. */
-    abstract void reject(long offset);
+    public abstract void reject(long offset);
 
     /** Requeues an in-flight message at its original position. */
-    abstract void requeue(long offset, ReturnReason how);
+    public abstract void requeue(long offset, ReturnReason how);
 
     /**
      * Returns a message's return count, or -1 if it may have been delivered an unknown number of
      * times.
      */
-    abstract int returns(long offset);
+    public abstract int returns(long offset);
 
     /** Returns the reason why a message was dead-lettered, or null if it is active. */
-    abstract @Nullable DeathReason death(long offset);
+    public abstract @Nullable DeathReason death(long offset);
 }

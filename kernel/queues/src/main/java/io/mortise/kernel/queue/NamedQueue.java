@@ -41,20 +41,24 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         this.reader = reader;
     }
 
+    QueueState state() {
+        return reader.state();
+    }
+
     QueueReader reader() {
         return reader;
     }
 
-    private QueueStateWriter notes() {
-        return reader.notes();
+    private QueueStateWriter writer() {
+        return reader.writer();
     }
 
     void begin(Collection<AddressFilter> filters, QueueStateWriter.Confirmation then) {
-        reader.executor().execute(() -> reader.begin(filters, then));
+        state().executor().execute(() -> reader.begin(filters, then));
     }
 
     void resume(StoredQueue stored) {
-        reader.executor().execute(() -> reader.resume(stored));
+        state().executor().execute(() -> reader.resume(stored));
     }
 
     /**
@@ -62,13 +66,13 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      */
     CompletableFuture<Void> caughtUp() {
         var done = new CompletableFuture<Void>();
-        reader.executor().execute(() -> checkCaughtUp(FIRST_CHECK_NANOS, done));
+        state().executor().execute(() -> checkCaughtUp(FIRST_CHECK_NANOS, done));
         return done;
     }
 
     private void checkCaughtUp(long pauseNanos, CompletableFuture<Void> done) {
         if (reader.backlogs().anyBehind() && pauseNanos <= LAST_CHECK_NANOS) {
-            reader.executor()
+            state().executor()
                     .later(() -> checkCaughtUp(pauseNanos + pauseNanos / 2, done), pauseNanos);
         } else {
             reader.rest();
@@ -81,7 +85,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      * the latest changes.
      */
     void noteAgain() {
-        reader.executor().execute(notes()::writeSnapshot);
+        state().executor().execute(writer()::writeSnapshot);
     }
 
     /** See {@link QueueStatistics#oldestMillis}. */
@@ -90,10 +94,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     void tidy() {
-        reader.executor()
+        state().executor()
                 .execute(
                         () -> {
-                            if (!reader.ended()) {
+                            if (!state().ended()) {
                                 reader.tidy();
                             }
                         });
@@ -101,12 +105,12 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     /** Calls {@code then} when all earlier operations are durable. */
     void whenDurable(QueueStateWriter.Confirmation then) {
-        reader.executor().execute(() -> notes().whenDurable(then));
+        state().executor().execute(() -> writer().whenDurable(then));
     }
 
     @Override
     public QueueSpec spec() {
-        return reader.spec();
+        return state().spec();
     }
 
     @Override
@@ -115,7 +119,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     private @Nullable Refusal gone() {
-        return reader.ended()
+        return state().ended()
                 ? new Refusal(Reason.UNKNOWN_RESOURCE, "queue '" + spec().name() + "' is deleted")
                 : null;
     }
@@ -126,7 +130,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     <T> CompletionStage<T> ask(Executor executor, Task<T> task) {
         RepliedStage<T> reply = new RepliedStage<>(executor);
-        reader.executor()
+        state().executor()
                 .execute(
                         () -> {
                             Refusal refusal = gone();
@@ -189,9 +193,9 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
             QueueListener listener,
             Predicate<Address> readable) {
         ConsumerEndpoint end = new ConsumerEndpoint(consumer, listener);
-        AttachedConsumer attached = new AttachedConsumer(reader, toDead, end, readable);
+        AttachedConsumer attached = new AttachedConsumer(state(), toDead, end, readable);
         end.attach(attached);
-        reader.executor()
+        state().executor()
                 .execute(
                         () -> {
                             Refusal refusal = gone();
@@ -211,7 +215,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     @Override
     public boolean accepts() {
-        return reader.accepts();
+        return state().accepts();
     }
 
     @Override
@@ -219,7 +223,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return this.<Void>ask(
                 executor,
                 reply -> {
-                    if (reader.overTopic()
+                    if (state().overTopic()
                             || options.orderedByKey() == spec().options().orderedByKey()) {
                         reader.change(options, it -> complete(reply, null, it));
                     } else {
@@ -285,7 +289,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                         reader.upToDate(
                                 () -> {
                                     long dropped = reader.purge();
-                                    notes().whenDurable(it -> complete(reply, dropped, it));
+                                    writer().whenDurable(it -> complete(reply, dropped, it));
                                 }));
     }
 
@@ -324,7 +328,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         long ready = reader.statistics().counts().ready();
         reader.end(
                 new Refusal(Reason.UNKNOWN_RESOURCE, "queue '" + spec().name() + "' is deleted"));
-        notes().delete(refusal -> reply.complete(ready, refusal));
+        writer().delete(refusal -> reply.complete(ready, refusal));
     }
 
     /**
@@ -332,11 +336,11 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      * queue's executor.
      */
     void close(Refusal reason, Runnable then) {
-        reader.executor()
+        state().executor()
                 .execute(
                         () -> {
-                            reader.executor().turn().run();
-                            notes().end();
+                            state().executor().turn().run();
+                            writer().end();
                             reader.end(reason);
                             then.run();
                         });

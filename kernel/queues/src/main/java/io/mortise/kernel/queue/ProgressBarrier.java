@@ -19,7 +19,7 @@ import java.util.Objects;
 final class ProgressBarrier implements Runnable {
     private static final long PAUSE_NANOS = 1_000_000L;
 
-    private final QueueReader queue;
+    private final QueueState queue;
     private final Map<Backlog, Goal> goals = new HashMap<>(4);
     private final List<Runnable> then = new ArrayList<>(1);
 
@@ -34,7 +34,7 @@ final class ProgressBarrier implements Runnable {
         }
     }
 
-    ProgressBarrier(QueueReader queue) {
+    ProgressBarrier(QueueState queue) {
         this.queue = queue;
     }
 

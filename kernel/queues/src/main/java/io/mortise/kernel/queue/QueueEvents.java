@@ -35,26 +35,26 @@ import java.util.function.Consumer;
  */
 final class QueueEvents implements StateCodec<QueueRecord> {
     private static final byte STATE = 1;
-    private static final byte FILTER_ADDED = 2;
-    private static final byte FILTER_REMOVED = 3;
+    public static final byte FILTER_ADDED = 2;
+    public static final byte FILTER_REMOVED = 3;
     private static final byte STANDING = 4;
     private static final byte OPTIONS = 5;
     private static final byte MARK = 6;
 
     /** The encodings of a partition's state: a snapshot, a delta, or the partition's removal. */
-    private static final byte WHOLE = 1;
+    public static final byte WHOLE = 1;
 
-    private static final byte CHANGES = 2;
-    private static final byte GONE = 3;
+    public static final byte CHANGES = 2;
+    public static final byte GONE = 3;
 
     /** The snapshot of a partition that has no messages. */
-    private static final byte IDLE = 4;
+    public static final byte IDLE = 4;
 
     /** A snapshot whose read position is inside a transaction. */
-    private static final byte WHOLE_WITHIN = 5;
+    public static final byte WHOLE_WITHIN = 5;
 
     /** Added to one of the above if the partition's leases follow. */
-    private static final byte WITH_LEASES = 64;
+    public static final byte WITH_LEASES = 64;
 
     /**
      * Flags of the queue options, which show the options that are set and the fields that follow.
@@ -67,11 +67,10 @@ final class QueueEvents implements StateCodec<QueueRecord> {
 
     /**
      * In place of a partition among the start offsets: the offset is {@link
-     * QueueReader#uncommittedFrom()}.
+     * StoredQueue#uncommittedFrom}.
      */
     private static final int UNCOMMITTED_FROM = -1;
 
-    private static final OffsetsByLevel NONE_DEAD = new OffsetsByLevel();
     private static final int NUMBER_INDEX = 1;
     private static final int SLOTS_INDEX = NUMBER_INDEX + Long.BYTES;
 
@@ -101,14 +100,12 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             Map<Integer, Long> starts,
             long uncommittedFrom,
             Collection<String> filters,
-            Backlogs backlogs) {
+            Consumer<ByteBuf> partitions) {
         ByteBuf out = Unpooled.buffer().writeByte(STATE).writeLong(0).writeInt(0);
         writeSpec(out, spec);
         out.writeInt(filters.size());
         filters.forEach(filter -> writeText(out, filter));
-        out.writeInt(backlogs.size());
-        backlogs.busy().forEach(each -> writeAll(out, each));
-        backlogs.noteResting((partition, looked) -> writeIdle(out, partition, looked));
+        partitions.accept(out);
         if (source != null) {
             writePartition(out, new PartitionKey(source.topic(), source.partition()));
             starts.forEach((index, offset) -> out.writeInt(index).writeLong(offset));
@@ -134,129 +131,9 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return out.writeInt(0);
     }
 
-    /** Encodes an added filter and the queue's state in the partitions in which it may match. */
-    static ByteBuf filterAdded(String filter, Collection<Backlog> backlogs) {
-        return filter(FILTER_ADDED, filter, backlogs);
-    }
-
-    static ByteBuf filterRemoved(String filter, Collection<Backlog> backlogs) {
-        return filter(FILTER_REMOVED, filter, backlogs);
-    }
-
-    private static ByteBuf filter(byte kind, String filter, Collection<Backlog> backlogs) {
-        ByteBuf out = Unpooled.buffer().writeByte(kind);
-        writeText(out, filter);
-        out.writeInt(backlogs.size());
-        backlogs.forEach(each -> writeAll(out, each));
-        return out;
-    }
-
-    /** Encodes a queue's state in the given partitions, each as a snapshot or a delta. */
-    static ByteBuf standing(Collection<Backlog> backlogs) {
-        ByteBuf out = Unpooled.buffer().writeByte(STANDING).writeInt(backlogs.size());
-        for (Backlog each : backlogs) {
-            if (each.lost()) {
-                writePartition(out, each.key()).writeByte(GONE);
-            } else if (each.isSnapshotDue()) {
-                writeAll(out, each);
-            } else {
-                writeChanges(out, each);
-            }
-        }
-        return out;
-    }
-
-    private static void writeAll(ByteBuf out, Backlog backlog) {
-        if (backlog.idle()) {
-            long looked = backlog.progress().looked();
-            writeIdle(out, backlog.key(), looked);
-            backlog.changes().notedIdle(looked);
-            backlog.active().dropLeases();
-        } else {
-            writeWhole(out, backlog);
-        }
-    }
-
-    private static void writeIdle(ByteBuf out, PartitionKey partition, long looked) {
-        writePartition(out, partition).writeByte(IDLE).writeLong(looked);
-    }
-
-    private static void writeWhole(ByteBuf out, Backlog backlog) {
-        LogPosition position = backlog.progress().position();
-        if (position.inTransaction()) {
-            writeHead(out, backlog, WHOLE_WITHIN).writeLong(position.within());
-        } else {
-            writeHead(out, backlog, WHOLE);
-        }
-        int before = out.writerIndex();
-        long looked = position.offset();
-        out.writeLong(looked).writeLong(backlog.active().inFlight().handed());
-        writeLeft(out, backlog);
-        backlog.progress().doneBefore().write(out);
-        DeadLetters dead = backlog.deadLetters();
-        (dead == null ? NONE_DEAD : dead.reasons()).write(out);
-        writeReturns(out, backlog.active().inFlight().returns());
-        MessageAttributes messageAttributes = backlog.active().messageAttributes();
-        int length = out.writerIndex();
-        out.writeInt(0);
-        if (messageAttributes != null) {
-            messageAttributes.write(out);
-            out.setInt(length, out.writerIndex() - length - Integer.BYTES);
-        }
-        writeLeases(out, backlog, true);
-        backlog.changes().noted(out.writerIndex() - before, looked);
-    }
-
-    /** Writes the remaining messages as disjoint sets: their count (2 bytes), then each set. */
-    private static void writeLeft(ByteBuf out, Backlog backlog) {
-        int count = out.writerIndex();
-        out.writeShort(0);
-        int[] sets = {1};
-        backlog.active().inFlight().inFlight().write(out);
-        backlog.active()
-                .lines()
-                .each(
-                        line -> {
-                            line.write(out);
-                            sets[0]++;
-                        });
-        MessageAttributes messageAttributes = backlog.active().messageAttributes();
-        if (messageAttributes != null) {
-            Offsets delayed = new Offsets();
-            messageAttributes.dues.each(delayed::add);
-            delayed.write(out);
-            sets[0]++;
-        }
-        out.setShort(count, sets[0]);
-    }
-
-    private static void writeChanges(ByteBuf out, Backlog backlog) {
-        writeHead(out, backlog, CHANGES);
-        int before = out.writerIndex();
-        PartitionChanges changes = backlog.changes();
-        out.writeLong(backlog.active().inFlight().handed());
-        changes.died().write(out);
-        changes.settled().write(out);
-        writeReturns(out, changes.returned());
-        writeLeases(out, backlog, false);
-        changes.changesNoted(out.writerIndex() - before);
-    }
-
-    private static ByteBuf writeHead(ByteBuf out, Backlog backlog, byte how) {
-        return writePartition(out, backlog.key())
-                .writeByte(backlog.active().leases() == null ? how : how | WITH_LEASES);
-    }
-
-    private static void writeLeases(ByteBuf out, Backlog backlog, boolean all) {
-        Leases leases = backlog.active().leases();
-        if (leases != null) {
-            leases.write(out, all);
-        }
-    }
-
-    private static void writeReturns(ByteBuf out, Map<Long, Integer> returns) {
-        out.writeInt(returns.size());
-        returns.forEach((offset, count) -> out.writeLong(offset).writeInt(count));
+    /** Begins an event that the updates of {@code partitions} partitions must follow. */
+    static ByteBuf beginUpdates(int partitions) {
+        return Unpooled.buffer().writeByte(STANDING).writeInt(partitions);
     }
 
     // Applying events.
@@ -316,7 +193,7 @@ final class QueueEvents implements StateCodec<QueueRecord> {
             if ((how & WITH_LEASES) != 0) {
                 PartitionState place = Objects.requireNonNull(queue.places.get(partition));
                 place.leases = place.leases == null ? new TreeMap<>() : place.leases;
-                Leases.read(in, place.leases);
+                StoredLease.read(in, place.leases);
             }
         }
     }
@@ -494,7 +371,8 @@ final class QueueEvents implements StateCodec<QueueRecord> {
                 .withOrderHeader((more & ORDER_HEADER) == 0 ? "" : readText(in));
     }
 
-    private static ByteBuf writePartition(ByteBuf out, PartitionKey partition) {
+    /** Writes the topic id and the index of a partition, and returns {@code out}. */
+    public static ByteBuf writePartition(ByteBuf out, PartitionKey partition) {
         UUID uuid = partition.topic().uuid();
         out.writeLong(uuid.getMostSignificantBits()).writeLong(uuid.getLeastSignificantBits());
         return out.writeInt(partition.index());
@@ -505,7 +383,8 @@ final class QueueEvents implements StateCodec<QueueRecord> {
         return partitions.of(new PartitionKey(new TopicId(uuid), in.readInt()));
     }
 
-    private static void writeText(ByteBuf out, String text) {
+    /** Writes a string with its length prefix. */
+    public static void writeText(ByteBuf out, String text) {
         byte[] bytes = text.getBytes(UTF_8);
         out.writeInt(bytes.length).writeBytes(bytes);
     }

@@ -20,6 +20,7 @@ import io.mortise.spi.broker.Topics.TopicSpec;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,14 +58,13 @@ final class QueueExecutor {
     private final DeliveryServices services;
     private final LoopTurn turn;
     private final DeliveryLoop delivery;
-    private final StateWriter<QueueRecord> notes;
+    private final StateWriter<QueueRecord> writer;
     private final TimerService<Timed> times;
     private final TimerService<Timed> durations;
-    private final QueueRetentionHolds holds = new QueueRetentionHolds(this);
     private final Set<QueuedMessage> reserved = new HashSet<>();
     private final TenantId tenant;
     private final StateLog<QueueRecord> log;
-    private final Map<StateLog.Shard<QueueRecord>, IdleCheckpoint> idleMarks =
+    private final Map<StateLog.Shard<QueueRecord>, IdleCheckpoint> idleCheckpoints =
             new ConcurrentHashMap<>();
     private final QueueCounters counters;
     private final Consumer<String> freed;
@@ -93,7 +93,7 @@ final class QueueExecutor {
         this.turn =
                 new LoopTurn(new SerialExecutor(services.scheduler()::execute), services.buffers());
         this.delivery = new DeliveryLoops(services).committedDelivery(tenant, turn);
-        this.notes = new StateWriter<>(log, turn);
+        this.writer = new StateWriter<>(log, turn);
         this.times =
                 TimerService.atTimes(
                         services.clock(), services.scheduler(), turn.loop(), Timed::due);
@@ -114,8 +114,8 @@ final class QueueExecutor {
         return delivery;
     }
 
-    StateWriter<QueueRecord> notes() {
-        return notes;
+    StateWriter<QueueRecord> writer() {
+        return writer;
     }
 
     /** Returns an equal cached list if there is one, so that idle queues share one instance. */
@@ -134,20 +134,15 @@ final class QueueExecutor {
         freed.accept(key);
     }
 
-    /** Returns the retention holds of this executor's queues. */
-    QueueRetentionHolds holds() {
-        return holds;
-    }
-
     /** Returns the idle checkpoint that covers the queue with the given key. Thread-safe. */
-    IdleCheckpoint idleMark(String key) {
-        return idleMarks.computeIfAbsent(
+    IdleCheckpoint idleCheckpoint(String key) {
+        return idleCheckpoints.computeIfAbsent(
                 log.shard(key), shard -> new IdleCheckpoint(this, tenant, log, shard));
     }
 
-    /** Writes the idle checkpoints that are due. */
-    void moveIdleMarks() {
-        idleMarks.values().forEach(IdleCheckpoint::move);
+    /** Returns the idle checkpoints that cover this executor's queues. */
+    Collection<IdleCheckpoint> idleCheckpoints() {
+        return idleCheckpoints.values();
     }
 
     /** Returns a partition if this node leads it, otherwise null. */

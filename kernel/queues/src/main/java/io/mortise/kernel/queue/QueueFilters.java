@@ -84,7 +84,7 @@ final class QueueFilters {
     }
 
     private DeliveryLoop delivery() {
-        return queue.executor().delivery();
+        return queue.state().executor().delivery();
     }
 
     /** Restores the stored filters during recovery. */
@@ -94,7 +94,7 @@ final class QueueFilters {
 
     /** Adds the filters of a new queue and runs {@code then} when they are fully in effect. */
     void begin(Collection<AddressFilter> first, Runnable then) {
-        ProgressBarrier look = new ProgressBarrier(queue);
+        ProgressBarrier look = new ProgressBarrier(queue.state());
         List<Held> all = new ArrayList<>();
         new LinkedHashSet<>(first).forEach(it -> all.add(add(new QueueFilter(it), look)));
         look.then(
@@ -154,18 +154,18 @@ final class QueueFilters {
         Held known = filters.get(filter);
         ProgressBarrier growing = known == null ? null : young.get(known);
         if (growing != null) {
-            growing.then(() -> queue.notes().whenDurable(then));
+            growing.then(() -> queue.writer().whenDurable(then));
         } else if (known != null) {
-            queue.notes().whenDurable(then);
+            queue.writer().whenDurable(then);
         } else {
-            ProgressBarrier look = new ProgressBarrier(queue);
+            ProgressBarrier look = new ProgressBarrier(queue.state());
             Held added = add(filter, look);
             look.then(
                     () -> {
                         grown(added);
-                        queue.notes()
+                        queue.writer()
                                 .note(
-                                        QueueEvents.filterAdded(
+                                        BacklogEvents.filterAdded(
                                                 added.text(), queue.backlogs(added.addresses())),
                                         then);
                         queue.rest();
@@ -206,14 +206,14 @@ final class QueueFilters {
                 () -> {
                     Held held = filters.get(filter);
                     if (held == null) {
-                        queue.notes().whenDurable(then);
+                        queue.writer().whenDurable(then);
                         return;
                     }
                     drop(held);
                     delivery().unsubscribe(held.bound);
-                    queue.notes()
+                    queue.writer()
                             .note(
-                                    QueueEvents.filterRemoved(
+                                    BacklogEvents.filterRemoved(
                                             held.text(), queue.backlogs(held.addresses())),
                                     then);
                 });

@@ -7,8 +7,6 @@ import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
 
-import java.util.Collection;
-
 /**
  * Counts a queue's messages and checks them against its limits. Confined to the queue's executor
  * ({@link QueueExecutor}). Only {@link #accepts} may be called from other threads.
@@ -66,14 +64,14 @@ final class QueueLimits {
         arrivals = Math.max(arrivals, until);
     }
 
-    /** Ends a dispatch run, and periodically recomputes the size of the per-message state. */
-    void endRun(Collection<Backlog> backlogs) {
-        if (++runs % RUNS_PER_LOOK == 0 || stateBytes > MAX_STATE_BYTES) {
-            stateBytes = 0;
-            for (Backlog each : backlogs) {
-                stateBytes += each.active().sizeBytes();
-            }
-        }
+    /** Ends a dispatch run, and returns true if the per-message state is due to be measured. */
+    boolean endRun() {
+        return ++runs % RUNS_PER_LOOK == 0 || stateBytes > MAX_STATE_BYTES;
+    }
+
+    /** Sets the heap size of the queue's per-message state. */
+    void measured(long bytes) {
+        stateBytes = bytes;
     }
 
     /** Returns true if the limit of in-flight messages is reached. */

@@ -64,7 +64,10 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private final QueueCounters counters;
     private final QueueEvents events = new QueueEvents();
     private final StateLog<QueueRecord> log;
-    private final Map<ExecutorKey, QueueExecutor> lanes = new ConcurrentHashMap<>();
+
+    /** The retention holds of each executor, through which the executors are reached. */
+    private final Map<ExecutorKey, QueueRetentionHolds> holds = new ConcurrentHashMap<>();
+
     private final Map<String, NamedQueue> queues = new ConcurrentHashMap<>();
     private final SourcedQueues topicQueues;
     private volatile boolean open;
@@ -123,8 +126,8 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     /** Returns a stage that completes when every stored queue has been resumed. */
     private CompletionStage<Void> resumed() {
         return CompletableFuture.allOf(
-                lanes.values().stream()
-                        .map(lane -> CompletableFuture.runAsync(() -> {}, lane::execute))
+                holds.values().stream()
+                        .map(it -> CompletableFuture.runAsync(() -> {}, it.executor()::execute))
                         .toArray(CompletableFuture<?>[]::new));
     }
 
@@ -202,9 +205,9 @@ public final class QueueRegistry implements Queues, AutoCloseable {
 
     private void tidy() {
         queues.values().forEach(NamedQueue::tidy);
-        for (QueueExecutor lane : lanes.values()) {
-            lane.execute(lane.holds()::move);
-            lane.execute(lane::moveIdleMarks);
+        for (QueueRetentionHolds each : holds.values()) {
+            each.executor().execute(each::move);
+            each.executor().execute(each::moveIdleCheckpoints);
         }
         log.tidy();
     }
@@ -212,13 +215,18 @@ public final class QueueRegistry implements Queues, AutoCloseable {
     private NamedQueue make(String key, QueueSpec spec, @Nullable QueueSource source) {
         ExecutorKey at =
                 new ExecutorKey(spec.tenant(), log.shard(key).index % EXECUTORS_PER_TENANT);
-        QueueExecutor lane =
-                lanes.computeIfAbsent(
+        QueueRetentionHolds shared =
+                holds.computeIfAbsent(
                         at,
                         any ->
-                                new QueueExecutor(
-                                        services, spec.tenant(), log, counters, queues::remove));
-        QueueReader reader = new QueueReader(key, spec, source, lane);
+                                new QueueRetentionHolds(
+                                        new QueueExecutor(
+                                                services,
+                                                spec.tenant(),
+                                                log,
+                                                counters,
+                                                queues::remove)));
+        QueueReader reader = new QueueReader(key, spec, source, shared);
         return source == null ? new NamedQueue(reader) : new SourcedQueue(reader, source);
     }
 
@@ -293,8 +301,8 @@ public final class QueueRegistry implements Queues, AutoCloseable {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (QueueExecutor lane : lanes.values()) {
-            done = done.thenComposeAsync(_ -> lane.holds().survey(needs), lane::execute);
+        for (QueueRetentionHolds each : holds.values()) {
+            done = done.thenComposeAsync(_ -> each.survey(needs), each.executor()::execute);
         }
         return done.handle((_, failure) -> failure == null && open);
     }

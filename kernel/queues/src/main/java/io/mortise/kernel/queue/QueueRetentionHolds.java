@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  * except for {@link #leaves}.
  */
 final class QueueRetentionHolds implements RetentionHold.Holder {
-    private final QueueExecutor lane;
+    private final QueueExecutor executor;
     private final List<QueueReader> queues = new ArrayList<>();
     private final Map<PartitionKey, Held> holds = new HashMap<>();
 
@@ -33,8 +33,22 @@ final class QueueRetentionHolds implements RetentionHold.Holder {
 
     private record Held(Partition partition, RetentionHold hold) {}
 
-    QueueRetentionHolds(QueueExecutor lane) {
-        this.lane = lane;
+    QueueRetentionHolds(QueueExecutor executor) {
+        this.executor = executor;
+    }
+
+    QueueExecutor executor() {
+        return executor;
+    }
+
+    /** Writes the idle checkpoints of these queues that are due. */
+    void moveIdleCheckpoints() {
+        for (IdleCheckpoint mark : executor.idleCheckpoints()) {
+            mark.move(
+                    queues.stream()
+                            .filter(it -> mark.equals(it.state().idleCheckpoint()))
+                            .toList());
+        }
     }
 
     void join(QueueReader queue) {
@@ -68,10 +82,10 @@ final class QueueRetentionHolds implements RetentionHold.Holder {
      * Advances the holds to the first needed offsets and closes those that are no longer needed.
      */
     void move() {
-        queues.removeIf(QueueReader::ended);
+        queues.removeIf(it -> it.state().ended());
         Map<PartitionKey, Long> needs = new HashMap<>();
         for (QueueReader each : queues) {
-            if (each.retains()) {
+            if (each.state().retains()) {
                 for (Backlog backlog : each.backlogs().busy()) {
                     needs.merge(backlog.key(), needed(backlog), Math::min);
                 }
@@ -100,9 +114,9 @@ final class QueueRetentionHolds implements RetentionHold.Holder {
     CompletableFuture<Void> survey(Map<PartitionKey, PartitionNeeds> needs) {
         move();
         surveyFeeds(needs);
-        List<CompletableFuture<Void>> notes = new ArrayList<>();
+        List<CompletableFuture<Void>> writes = new ArrayList<>();
         for (QueueReader queue : queues) {
-            if (!queue.retains()) {
+            if (!queue.state().retains()) {
                 needs.forEach((key, need) -> surveyOtherProtocol(queue, key, need));
                 continue;
             }
@@ -112,24 +126,24 @@ final class QueueRetentionHolds implements RetentionHold.Holder {
                     survey(backlog, need);
                 }
             }
-            if (queue.notes().underWay()) {
+            if (queue.writer().underWay()) {
                 var durable = new CompletableFuture<Void>();
-                queue.notes().whenDurable(refusal -> complete(durable, refusal));
-                notes.add(durable);
+                queue.writer().whenDurable(refusal -> complete(durable, refusal));
+                writes.add(durable);
             }
         }
-        return CompletableFuture.allOf(notes.toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
     }
 
     /** Accounts for idle queues and for queues that wait for a partition to open. */
     private void surveyFeeds(Map<PartitionKey, PartitionNeeds> needs) {
-        for (Feed feed : lane.delivery().feeds().all()) {
+        for (Feed feed : executor.delivery().feeds().all()) {
             PartitionNeeds need = needs.get(feed.key());
             if (need != null) {
                 need.unseenFrom(feed.neededFrom());
             }
         }
-        lane.delivery()
+        executor.delivery()
                 .feeds()
                 .absent(
                         new AddressFilter("#"),
@@ -143,13 +157,13 @@ final class QueueRetentionHolds implements RetentionHold.Holder {
 
     private static void surveyOtherProtocol(
             QueueReader queue, PartitionKey key, PartitionNeeds need) {
-        if (queue.reads(key) && queue.filters().mayMatchIn(need.topic())) {
+        if (queue.state().reads(key) && queue.filters().mayMatchIn(need.topic())) {
             need.addOtherProtocol();
         }
     }
 
     private static void survey(Backlog backlog, PartitionNeeds need) {
-        if (backlog.queue().filters().mayMatchIn(need.topic())) {
+        if (backlog.queue().owner().mayMatchIn(need.topic())) {
             need.unseenFrom(backlog.progress().neededFrom());
         }
         need.add(new Stragglers(backlog));
@@ -177,12 +191,12 @@ final class QueueRetentionHolds implements RetentionHold.Holder {
      */
     static long unseen(Backlog backlog) {
         Feed feed = backlog.progress().feed();
-        boolean follows = feed != null && backlog.queue().filters().mayMatchIn(feed.topic());
+        boolean follows = feed != null && backlog.queue().owner().mayMatchIn(feed.topic());
         return follows ? backlog.progress().neededFrom() : Long.MAX_VALUE;
     }
 
     private void hold(PartitionKey key, long offset) {
-        Partition partition = lane.partition(key);
+        Partition partition = executor.partition(key);
         Held held = holds.get(key);
         if (partition == null) {
             return; // The partition has no leader, so retention deletes nothing.
@@ -201,7 +215,7 @@ final class QueueRetentionHolds implements RetentionHold.Holder {
     @Override
     public CompletionStage<Void> leaves(Partition partition, long from, long to) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        lane.execute(new StragglerCopy(lane, partition, from, to, () -> done.complete(null)));
+        executor.execute(new StragglerCopy(this, partition, from, to, () -> done.complete(null)));
         return done;
     }
 

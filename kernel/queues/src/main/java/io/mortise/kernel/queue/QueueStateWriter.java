@@ -28,12 +28,32 @@ final class QueueStateWriter {
         void completed(@Nullable Refusal refusal);
     }
 
-    private final QueueReader queue;
+    /** The source of a queue's snapshots. */
+    interface Snapshots {
+        /** Encodes a snapshot of the queue's durable state. */
+        ByteBuf snapshot();
+    }
+
+    /** A queue's state in one partition, whose changes the writer collects. */
+    abstract static class Entry {
+        private boolean dirty;
+
+        /** Returns true if this partition has changes that have yet to be written. */
+        protected final boolean isDirty() {
+            return dirty;
+        }
+
+        /** Encodes the changes since the last call. */
+        protected abstract void writeUpdate(ByteBuf out);
+    }
+
+    private final QueueExecutor executor;
+    private final Snapshots snapshots;
     private final String key;
     private final boolean durable;
 
     // Both lists are usually empty and are allocated on demand.
-    private List<Backlog> dirty = List.of();
+    private List<Entry> dirty = List.of();
     private List<Confirmation> waiting = List.of();
 
     private boolean scheduled;
@@ -55,8 +75,9 @@ final class QueueStateWriter {
 
     private boolean ended;
 
-    QueueStateWriter(QueueReader queue, String key, boolean durable) {
-        this.queue = queue;
+    QueueStateWriter(QueueExecutor executor, String key, boolean durable, Snapshots snapshots) {
+        this.executor = executor;
+        this.snapshots = snapshots;
         this.key = key;
         this.durable = durable;
     }
@@ -84,10 +105,10 @@ final class QueueStateWriter {
     }
 
     /** Marks a partition as changed, to be written at the end of the executor's iteration. */
-    void dirty(Backlog backlog) {
-        if (durable && !ended && !backlog.dirty) {
-            backlog.dirty = true;
-            dirty = with(dirty, backlog);
+    void dirty(Entry partition) {
+        if (durable && !ended && !partition.dirty) {
+            partition.dirty = true;
+            dirty = with(dirty, partition);
             schedule();
         }
     }
@@ -95,7 +116,7 @@ final class QueueStateWriter {
     private void schedule() {
         if (!scheduled) {
             scheduled = true;
-            queue.executor().turn().atEnd(this::write);
+            executor.turn().atEnd(this::write);
         }
     }
 
@@ -108,7 +129,7 @@ final class QueueStateWriter {
             waiting = with(waiting, then);
             schedule();
         } else {
-            queue.executor().execute(() -> then.completed(null));
+            executor.execute(() -> then.completed(null));
         }
     }
 
@@ -117,9 +138,10 @@ final class QueueStateWriter {
         if (ended || untold || dirty.isEmpty() && waiting.isEmpty()) {
             return; // Nothing to write, or a pending snapshot covers it.
         }
-        ByteBuf standing = QueueEvents.standing(dirty);
+        ByteBuf updates = QueueEvents.beginUpdates(dirty.size());
+        dirty.forEach(each -> each.writeUpdate(updates));
         clean();
-        append(standing);
+        append(updates);
     }
 
     private void clean() {
@@ -138,7 +160,7 @@ final class QueueStateWriter {
                 append(event);
             }
         } else {
-            queue.executor().execute(() -> then.completed(null));
+            executor.execute(() -> then.completed(null));
         }
     }
 
@@ -147,7 +169,7 @@ final class QueueStateWriter {
         waiting = List.of();
         underWay++;
         long number = ++appended;
-        queue.executor().notes().append(key, event, refusal -> noted(number, told, refusal));
+        executor.writer().append(key, event, refusal -> noted(number, told, refusal));
     }
 
     private void noted(long number, List<Confirmation> told, @Nullable Refusal refusal) {
@@ -174,7 +196,7 @@ final class QueueStateWriter {
                 "Cannot store a change of queue {}; retrying with a snapshot of its state: {}",
                 key,
                 refusal);
-        queue.executor().later(this::writeSnapshot, RETRY_NANOS);
+        executor.later(this::writeSnapshot, RETRY_NANOS);
     }
 
     /** Writes a snapshot, because the log may lack some changes or has accumulated too many. */
@@ -183,7 +205,7 @@ final class QueueStateWriter {
             untold = false;
             clean();
             sound = appended + 1;
-            append(queue.state());
+            append(snapshots.snapshot());
         }
     }
 
@@ -194,14 +216,13 @@ final class QueueStateWriter {
     void delete(Confirmation then) {
         boolean kept = durable && !ended;
         end();
-        queue.executor().free(key);
+        executor.free(key);
         if (kept) {
             List<Confirmation> told = with(waiting, then);
-            queue.executor()
-                    .notes()
+            executor.writer()
                     .append(key, null, refusal -> told.forEach(each -> each.completed(refusal)));
         } else {
-            queue.executor().execute(() -> then.completed(null));
+            executor.execute(() -> then.completed(null));
         }
     }
 

@@ -19,16 +19,10 @@ final class QueueStatistics {
     private static final long LOOK_NANOS = 1_000_000;
 
     private final QueueReader queue;
-    private boolean asks;
     private volatile long oldestMillis = -1;
 
     QueueStatistics(QueueReader queue) {
         this.queue = queue;
-    }
-
-    /** Returns true if the age of the oldest ready messages has been requested. */
-    boolean asks() {
-        return asks;
     }
 
     /** Returns the counts that are known without reading the log. */
@@ -37,8 +31,12 @@ final class QueueStatistics {
         for (Backlog each : queue.backlogs().busy()) {
             oldest = Math.min(oldest, each.active().lines().oldestMillis());
         }
-        return queue.limits()
-                .counts(oldest == Long.MAX_VALUE ? -1 : oldest, queue.consumers(), queue.intake());
+        return queue.state()
+                .limits()
+                .counts(
+                        oldest == Long.MAX_VALUE ? -1 : oldest,
+                        queue.state().consumers(),
+                        queue.state().intake());
     }
 
     /**
@@ -50,17 +48,18 @@ final class QueueStatistics {
 
     private void take(Consumer<QueueCounts> then, int looks) {
         QueueCounts counts = counts();
-        asks = looks > 0 && lacksAge(counts);
-        if (asks) {
-            queue.dispatcher().scheduleDispatch();
-            queue.executor().later(() -> take(then, looks - 1), LOOK_NANOS);
+        boolean retries = looks > 0 && lacksAge(counts);
+        queue.state().requestAge(retries);
+        if (retries) {
+            queue.state().dispatcher().scheduleDispatch();
+            queue.state().executor().later(() -> take(then, looks - 1), LOOK_NANOS);
         } else {
             then.accept(counts);
         }
     }
 
     private boolean lacksAge(QueueCounts counts) {
-        return counts.ready() > 0 && counts.oldestMillis() < 0 && !queue.ended();
+        return counts.ready() > 0 && counts.oldestMillis() < 0 && !queue.state().ended();
     }
 
     /** Refreshes {@link #oldestMillis}, or requests the read that the next refresh needs. */
@@ -68,8 +67,8 @@ final class QueueStatistics {
         QueueCounts counts = counts();
         oldestMillis = counts.oldestMillis();
         if (lacksAge(counts)) {
-            asks = true;
-            queue.dispatcher().scheduleDispatch();
+            queue.state().requestAge(true);
+            queue.state().dispatcher().scheduleDispatch();
         }
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * QueueExecutor}).
  */
 final class ReadPosition {
-    private final QueueReader queue;
+    private final QueueState queue;
 
     /** Null while no filter of the queue can match in the partition, or it has no leader. */
     private @Nullable Feed feed;
@@ -37,7 +37,7 @@ final class ReadPosition {
      */
     private long first;
 
-    ReadPosition(QueueReader queue, PartitionState from, long first) {
+    ReadPosition(QueueState queue, PartitionState from, long first) {
         this.queue = queue;
         this.first = first;
         this.looked = from.looked;
@@ -56,7 +56,7 @@ final class ReadPosition {
         looked = Math.max(from, 0);
         var position = new LogPosition(looked, within);
         if (looked < opened.committed() || position.inTransaction()) {
-            behind = new CatchUpReader(queue, opened, position, 0);
+            behind = new CatchUpReader(queue.owner(), opened, position, 0);
         }
     }
 

@@ -154,7 +154,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
     /** Returns true if the first message must be read, to check its expiry or to report its age. */
     boolean lookDue() {
         boolean late = timer == TimerWheel.NONE && source.ttlMillis() >= 0;
-        return (late || source.queue().statistics().asks() && oldestMillis() < 0)
+        return (late || source.queue().isAgeRequested() && oldestMillis() < 0)
                 && !waiting.isEmpty();
     }
 
@@ -230,13 +230,13 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
             return false;
         }
         if (picking == null) {
-            QueueExecutor lane = source.queue().executor();
-            Partition partition = lane.partition(source.key());
+            QueueExecutor executor = source.queue().executor();
+            Partition partition = executor.partition(source.key());
             if (partition == null) {
-                lane.delivery().later(this::proceed); // The partition has no leader yet.
+                executor.delivery().later(this::proceed); // The partition has no leader yet.
                 return false;
             }
-            picking = new PickingReader(lane.delivery(), partition, this);
+            picking = new PickingReader(executor.delivery(), partition, this);
             if (source.queue().isFifo() && partition.topic().name().equals(TopicNames.STRAGGLERS)) {
                 stragglers = new StragglerOrder(waiting);
             }
@@ -258,7 +258,7 @@ final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picke
 
     @Override
     public boolean take(RecordView record) {
-        source.queue().executor().delivery().touched(source.queue());
+        source.queue().executor().delivery().touched(source.queue().owner());
         Dispatcher dispatcher = source.dispatcher();
         if (dispatcher.deaths().first() != null) {
             return source.take(this, record, true);

@@ -74,17 +74,17 @@ final class RecoveryIndexing {
 
     private void findQueuesBehind(StateLog<QueueRecord> log) {
         for (StateLog.Shard<QueueRecord> shard : log.shards()) {
-            Map<PartitionKey, Long> idleMarks = new HashMap<>();
-            log.each(shard, (_, record) -> idleMarks.putAll(record.mark()));
-            log.each(shard, (_, record) -> add(record, idleMarks));
+            Map<PartitionKey, Long> idleCheckpoints = new HashMap<>();
+            log.each(shard, (_, record) -> idleCheckpoints.putAll(record.mark()));
+            log.each(shard, (_, record) -> add(record, idleCheckpoints));
         }
     }
 
-    private void add(QueueRecord record, Map<PartitionKey, Long> idleMarks) {
+    private void add(QueueRecord record, Map<PartitionKey, Long> idleCheckpoints) {
         places(record)
                 .forEach(
                         (key, place) -> {
-                            long mark = place.idle ? idleMarks.getOrDefault(key, 0L) : 0;
+                            long mark = place.idle ? idleCheckpoints.getOrDefault(key, 0L) : 0;
                             add(key, Math.max(place.looked, mark));
                         });
     }

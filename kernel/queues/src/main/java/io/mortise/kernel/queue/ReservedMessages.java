@@ -15,12 +15,12 @@ import java.util.concurrent.CompletableFuture;
  * stages complete on the queue's executor and never fail.
  */
 public final class ReservedMessages {
-    private final QueueReader queue;
+    private final QueueState queue;
     private final List<MessageSource> sources = new ArrayList<>();
     private final List<QueuedMessage> messages = new ArrayList<>();
     private boolean complete = true;
 
-    ReservedMessages(QueueReader queue) {
+    ReservedMessages(QueueState queue) {
         this.queue = queue;
     }
 
@@ -35,7 +35,7 @@ public final class ReservedMessages {
     }
 
     void add(MessageSource source, long offset) {
-        var message = new QueuedMessage(queue.notes().key(), source.key(), offset);
+        var message = new QueuedMessage(queue.writer().key(), source.key(), offset);
         sources.add(source);
         messages.add(message);
         queue.executor().reserved().add(message);
@@ -69,7 +69,7 @@ public final class ReservedMessages {
                             for (int i = 0; i < messages.size(); i++) {
                                 end(sources.get(i), messages.get(i), acknowledge);
                             }
-                            queue.notes()
+                            queue.writer()
                                     .whenDurable(
                                             refusal ->
                                                     noted.complete(

@@ -32,7 +32,7 @@ final class SizeBackfill implements PickingReader.Picker, Runnable {
     /** Performs one step and schedules the next if work remains. */
     @Override
     public void run() {
-        QueueReader queue = active.queue();
+        QueueState queue = active.queue();
         if (queue.ended() || queue.options().maxBytes() < 0) {
             return;
         }

@@ -35,7 +35,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         var everything =
                 new AddressFilter(
                         TopicNames.keyIsAddress(topic.name()) ? "#" : topic.name() + "/#");
-        reader().executor().execute(() -> reader().begin(everything, starts, then));
+        state().executor().execute(() -> reader().begin(everything, starts, then));
     }
 
     @Override
@@ -49,11 +49,11 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
      */
     @Override
     void tidy() {
-        QueueExecutor lane = reader().executor();
-        if (lane.services().topics().find(source.topic()) == null) {
-            delete(false, false, lane::execute);
+        QueueExecutor executor = state().executor();
+        if (executor.services().topics().find(source.topic()) == null) {
+            delete(false, false, executor::execute);
         } else {
-            lane.execute(this::forgetDeleted);
+            executor.execute(this::forgetDeleted);
             super.tidy();
         }
     }
@@ -61,7 +61,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
     private void forgetDeleted() {
         for (Backlog each : reader().backlogs().busy()) {
             Feed feed = each.progress().feed();
-            if (feed != null && !reader().ended()) {
+            if (feed != null && !state().ended()) {
                 each.active().lines().remove(0, feed.partition().logStartOffset());
             }
         }
@@ -82,7 +82,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
     }
 
     private List<Feed> feeds() {
-        return reader().filters().feeds().stream().filter(it -> reader().reads(it.key())).toList();
+        return reader().filters().feeds().stream().filter(it -> state().reads(it.key())).toList();
     }
 
     private Position position(Feed feed) {
@@ -102,7 +102,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         }
         unread = Math.min(unread, end);
         long open = log.lastStableOffset(); // An open transaction may still commit here.
-        if (open >= reader().uncommittedFrom()) {
+        if (open >= state().uncommittedFrom()) {
             open = end;
         }
         long toCome = Math.min(Math.max(open, backlog.progress().first()), unread);
@@ -121,8 +121,8 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                     for (Feed feed : feeds()) {
                         if (feed.key().index() == partition) {
                             reader().seek(feed, offset);
-                            reader().notes().writeSnapshot();
-                            reader().notes().whenDurable(it -> complete(reply, null, it));
+                            reader().writer().writeSnapshot();
+                            reader().writer().whenDurable(it -> complete(reply, null, it));
                             return;
                         }
                     }
@@ -134,7 +134,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
 
     @Override
     public boolean readsUncommitted() {
-        return reader().readsUncommitted();
+        return state().readsUncommitted();
     }
 
     @Override
@@ -156,13 +156,13 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                                 reader().backlog(
                                                 new PartitionKey(
                                                         source.topic(), source.partition()));
-                        reader().readUncommittedFrom(
+                        state().readUncommittedFrom(
                                         enabled
                                                 ? backlog.progress().looked()
                                                 : StoredQueue.COMMITTED_ONLY);
-                        reader().notes().writeSnapshot();
+                        reader().writer().writeSnapshot();
                     }
-                    reader().notes().whenDurable(it -> complete(reply, null, it));
+                    reader().writer().whenDurable(it -> complete(reply, null, it));
                 });
     }
 
@@ -184,7 +184,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
                 executor,
                 reply -> {
                     QueueLease.Result result = apply(lease, change);
-                    reader().notes().whenDurable(it -> complete(reply, result, it));
+                    reader().writer().whenDurable(it -> complete(reply, result, it));
                 });
     }
 
@@ -198,7 +198,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
         Leases leases = backlog.active().leases();
         if (leases != null && leases.contains(lease)) {
             change.accept(leases);
-            reader().dispatcher().scheduleDispatchIfWaiting();
+            state().dispatcher().scheduleDispatchIfWaiting();
             return QueueLease.Result.APPLIED;
         }
         boolean read = offset < backlog.progress().looked() || backlog.doneBefore(offset);
@@ -209,7 +209,7 @@ final class SourcedQueue extends NamedQueue implements TopicQueue {
 
     @Override
     public void interruptLeases() {
-        reader().executor()
+        state().executor()
                 .execute(() -> reader().backlogs().busy().forEach(SourcedQueue::interrupt));
     }
 

@@ -53,7 +53,7 @@ final class StoredQueue {
         @Nullable ByteBuf messageAttributes;
 
         /** The leases in the order of their offsets, or null if there never was one. */
-        @Nullable Map<Long, Leases.Stored> leases;
+        @Nullable Map<Long, StoredLease> leases;
 
         /** Marks the partition as idle, with no messages below {@code offset}. */
         void lookAsIdle(long offset) {

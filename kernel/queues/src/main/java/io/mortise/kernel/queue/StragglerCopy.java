@@ -33,7 +33,8 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     private static final int MAX_WRITING = 256;
     private static final long PAUSE_NANOS = 1_000_000_000;
 
-    private final QueueExecutor lane;
+    private final QueueRetentionHolds holds;
+    private final QueueExecutor executor;
     private final Partition partition;
     private final PartitionKey key;
     private final long from;
@@ -58,14 +59,16 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
      * @param then called when no record below {@code to} is needed any more and that state is
      *     durable
      */
-    StragglerCopy(QueueExecutor lane, Partition partition, long from, long to, Runnable then) {
-        this.lane = lane;
+    StragglerCopy(
+            QueueRetentionHolds holds, Partition partition, long from, long to, Runnable then) {
+        this.holds = holds;
+        this.executor = holds.executor();
         this.partition = partition;
         this.key = PartitionKey.of(partition);
         this.from = from;
         this.to = to;
         this.then = then;
-        this.reader = new PickingReader(lane.delivery(), partition, this);
+        this.reader = new PickingReader(executor.delivery(), partition, this);
     }
 
     /** Starts or restarts the copy. */
@@ -76,22 +79,27 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
             then.run(); // The range was deleted explicitly.
             return;
         }
-        Topic into = lane.stragglers();
+        Topic into = executor.stragglers();
         target = into;
-        boolean arriving = partition.topic().equals(into) && lane.holds().arriving();
+        boolean arriving = partition.topic().equals(into) && holds.arriving();
         if (into == null || arriving || !sparse()) {
-            lane.later(this, PAUSE_NANOS);
+            executor.later(this, PAUSE_NANOS);
         } else {
             targetPartition = key.index() % into.partitionCount();
             step();
         }
     }
 
+    /** Returns a queue's backlog in the partition if retention must wait for it, otherwise null. */
+    private @Nullable Backlog retainedBacklog(QueueReader queue) {
+        return queue.state().retains() ? queue.backlogs().busy(key) : null;
+    }
+
     private List<Backlog> backlogs() {
         List<Backlog> found = new ArrayList<>();
-        for (QueueReader each : lane.holds().queues()) {
-            Backlog backlog = each.backlogs().busy(key);
-            if (backlog != null && each.retains()) {
+        for (QueueReader each : holds.queues()) {
+            Backlog backlog = retainedBacklog(each);
+            if (backlog != null) {
                 found.add(backlog);
             }
         }
@@ -105,7 +113,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         long most = Math.max(FEW, (to - from) / SPARSE);
         long left = 0;
         boolean[] behind = new boolean[1];
-        for (QueueReader each : lane.holds().queues()) {
+        for (QueueReader each : holds.queues()) {
             each.backlogs().eachResting((of, at) -> behind[0] |= of.equals(key) && at < to);
         }
         if (behind[0]) {
@@ -122,9 +130,9 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
     }
 
     private void step() {
-        lane.delivery().beginRun();
+        executor.delivery().beginRun();
         boolean more = reader.step();
-        lane.delivery().endRun();
+        executor.delivery().endRun();
         if (more) {
             proceed();
         } else {
@@ -134,7 +142,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
 
     @Override
     public void proceed() {
-        lane.execute(this::step);
+        executor.execute(this::step);
     }
 
     @Override
@@ -177,7 +185,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
                         batch,
                         Partition.Origin.BROKER,
                         AckLevel.DURABLE,
-                        lane.turn().loop(),
+                        executor.turn().loop(),
                         copy,
                         copy.placement,
                         copy);
@@ -186,7 +194,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
             return false;
         }
         writing++;
-        lane.holds().arriving(1);
+        holds.arriving(1);
         next = copy.offset + 1;
         return true;
     }
@@ -213,12 +221,15 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         @Override
         public void completed(@Nullable Refusal refusal) {
             writing--;
-            lane.holds().arriving(-1);
+            holds.arriving(-1);
             if (refusal == null) {
                 PartitionKey there = new PartitionKey(into.id(), targetPartition);
-                for (Backlog each : backlogs()) {
-                    Backlog other = each.queue().stragglers(there);
-                    new Stragglers(each).move(offset, other, placement.baseOffset());
+                for (QueueReader queue : holds.queues()) {
+                    Backlog backlog = retainedBacklog(queue);
+                    if (backlog != null) {
+                        new Stragglers(backlog)
+                                .move(offset, queue.stragglers(there), placement.baseOffset());
+                    }
                 }
             }
             if (writing == 0) {
@@ -233,7 +244,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
         }
         next = 0;
         if (wanted(0) >= 0) {
-            lane.later(this, PAUSE_NANOS); // Some copies failed, so retry.
+            executor.later(this, PAUSE_NANOS); // Some copies failed, so retry.
             return;
         }
         List<Backlog> changed = backlogs();
@@ -245,7 +256,7 @@ final class StragglerCopy implements PickingReader.Picker, Runnable {
                         then.run();
                     }
                 };
-        changed.forEach(each -> each.queue().notes().whenDurable(noted));
+        changed.forEach(each -> each.queue().writer().whenDurable(noted));
         noted.completed(null);
     }
 }

@@ -60,10 +60,10 @@ final class Stragglers {
         if (next(offset) != offset) {
             return; // The message was settled during the copy.
         }
-        QueueReader queue = backlog.queue();
+        QueueState queue = backlog.queue();
         if (queue.executor()
                 .reserved()
-                .contains(new QueuedMessage(queue.notes().key(), backlog.key(), offset))) {
+                .contains(new QueuedMessage(queue.writer().key(), backlog.key(), offset))) {
             return; // A transaction refers to this offset; the message is copied again later.
         }
         DeadLetters dead = backlog.deadLetters();

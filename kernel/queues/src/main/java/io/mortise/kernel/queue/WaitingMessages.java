@@ -54,7 +54,7 @@ public final class WaitingMessages {
         this.queue = queue;
         this.reader = reader;
         for (Backlog backlog : reader.backlogs().busy()) {
-            Partition partition = reader.executor().partition(backlog.key());
+            Partition partition = reader.state().executor().partition(backlog.key());
             ReadyQueues ready = backlog.active().lines();
             for (int priority = ready.top(); partition != null && priority >= 0; priority--) {
                 if (!ready.of(priority).isEmpty()) {
@@ -125,8 +125,8 @@ public final class WaitingMessages {
                 Runnable::run,
                 reply -> {
                     runs.forEach(this::acknowledge);
-                    reader.dispatcher().scheduleDispatchIfWaiting();
-                    reader.notes().whenDurable(refusal -> reply.complete(null, refusal));
+                    reader.state().dispatcher().scheduleDispatchIfWaiting();
+                    reader.writer().whenDurable(refusal -> reply.complete(null, refusal));
                 });
     }
 

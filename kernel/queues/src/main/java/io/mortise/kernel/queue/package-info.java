@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Queues: named subscriptions with an acknowledgement for each message. A queue runs on a serial
- * executor, {@link io.mortise.kernel.queue.QueueLane}, which reads and dispatches its messages;
+ * executor, {@link io.mortise.kernel.queue.QueueExecutor}, which reads and dispatches its messages;
  * consumers are called on their own event loops. See docs/internals/queues.md.
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code

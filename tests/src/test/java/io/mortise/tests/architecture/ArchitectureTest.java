@@ -87,9 +87,6 @@ final class ArchitectureTest {
 
     private static final int MAX_CLASS_CYCLE = 10;
 
-    /** Packages with larger class cycles. Remove a package when it passes; never add one. */
-    private static final Set<String> LARGE_CLASS_CYCLES = Set.of("io.mortise.kernel.queue");
-
     private static final Predicate<String> MAKES_EVENT_LOOPS = in("io.mortise.kernel.listener");
 
     static List<Room> rooms() {
@@ -151,14 +148,9 @@ final class ArchitectureTest {
                         .filter(it -> it.folder().equals("kernel"))
                         .findFirst()
                         .orElseThrow();
-        List<Set<String>> large =
-                Rules.classCycles(classesOf(kernel)).stream()
-                        .filter(cycle -> cycle.size() > MAX_CLASS_CYCLE)
-                        .toList();
-        assertThat(large)
-                .as("packages of the cycles %s", large)
-                .map(cycle -> CompiledClass.packageOf(cycle.iterator().next()))
-                .containsExactlyInAnyOrderElementsOf(LARGE_CLASS_CYCLES);
+        assertThat(Rules.classCycles(classesOf(kernel)))
+                .filteredOn(cycle -> cycle.size() > MAX_CLASS_CYCLE)
+                .isEmpty();
     }
 
     @ParameterizedTest

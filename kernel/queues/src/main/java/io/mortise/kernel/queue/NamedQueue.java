@@ -3,6 +3,14 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.queue.backlog.Backlog;
+import io.mortise.kernel.queue.backlog.DeadLetters;
+import io.mortise.kernel.queue.core.AttachedConsumer;
+import io.mortise.kernel.queue.core.ConsumerEndpoint;
+import io.mortise.kernel.queue.core.QueueState;
+import io.mortise.kernel.queue.executor.QueueStateWriter;
+import io.mortise.kernel.queue.reader.QueueReader;
+import io.mortise.kernel.queue.store.StoredQueue;
 import io.mortise.kernel.selector.CompiledSelector;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -28,7 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * The thread-safe handle of a queue. It forwards operations to the queue's executor ({@link
+ * The thread-safe handle of a queue. It forwards operations to the queue's executor ({@code
  * QueueExecutor}).
  */
 public sealed class NamedQueue implements Queue permits SourcedQueue {
@@ -88,7 +96,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         state().executor().execute(writer()::writeSnapshot);
     }
 
-    /** See {@link QueueStatistics#oldestMillis}. */
+    /** See {@code QueueStatistics.oldestMillis}. */
     long oldestMillis() {
         return reader.oldestMillis();
     }

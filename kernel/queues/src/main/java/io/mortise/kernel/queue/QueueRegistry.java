@@ -5,6 +5,17 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.queue.count.QueueCounters;
+import io.mortise.kernel.queue.executor.QueueExecutor;
+import io.mortise.kernel.queue.executor.QueueStateWriter;
+import io.mortise.kernel.queue.offset.QueuedMessage;
+import io.mortise.kernel.queue.reader.PartitionNeeds;
+import io.mortise.kernel.queue.reader.QueueReader;
+import io.mortise.kernel.queue.reader.QueueRetentionHolds;
+import io.mortise.kernel.queue.store.QueueEvents;
+import io.mortise.kernel.queue.store.QueueRecord;
+import io.mortise.kernel.queue.store.RecoveryIndexing;
+import io.mortise.kernel.queue.store.StoredQueue;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;

@@ -4,6 +4,14 @@ package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.feed.Feed;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.queue.backlog.Backlog;
+import io.mortise.kernel.queue.backlog.Leases;
+import io.mortise.kernel.queue.backlog.Stragglers;
+import io.mortise.kernel.queue.executor.QueueExecutor;
+import io.mortise.kernel.queue.executor.QueueStateWriter;
+import io.mortise.kernel.queue.offset.Offsets;
+import io.mortise.kernel.queue.reader.QueueReader;
+import io.mortise.kernel.queue.store.StoredQueue;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.broker.AddressFilter;

@@ -3,6 +3,11 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.queue.backlog.ActiveMessages;
+import io.mortise.kernel.queue.backlog.Backlog;
+import io.mortise.kernel.queue.backlog.ReadyQueues;
+import io.mortise.kernel.queue.offset.Offsets;
+import io.mortise.kernel.queue.reader.QueueReader;
 import io.mortise.spi.broker.Partition;
 
 import org.jspecify.annotations.Nullable;

@@ -11,7 +11,7 @@ import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transaction;
 import io.mortise.kernel.position.TransactionalProducer;
 import io.mortise.kernel.position.Transactions;
-import io.mortise.kernel.queue.QueuedMessage;
+import io.mortise.kernel.queue.offset.QueuedMessage;
 import io.mortise.kernel.transaction.GatheredTransaction.Batch;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;

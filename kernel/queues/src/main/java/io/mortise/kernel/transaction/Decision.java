@@ -3,7 +3,7 @@
 package io.mortise.kernel.transaction;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.queue.QueuedMessage;
+import io.mortise.kernel.queue.offset.QueuedMessage;
 import io.mortise.spi.TopicId;
 
 import java.util.HashMap;

@@ -3,7 +3,7 @@
 package io.mortise.kernel.transaction;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.queue.ReservedMessages;
+import io.mortise.kernel.queue.core.ReservedMessages;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.HeaderEncoder;

@@ -6,7 +6,7 @@
  * docs/internals/transactions.md.
  *
  * <p>Imports {@code delivery}, {@code delivery.message}, {@code position}, {@code queue}, {@code
- * record}.
+ * queue.core}, {@code queue.offset}, {@code record}.
  *
  * <ul>
  *   <li>A message leaves its queue if and only if the records of its transaction are committed,

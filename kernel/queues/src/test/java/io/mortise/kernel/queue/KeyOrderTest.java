@@ -6,6 +6,7 @@ package io.mortise.kernel.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.queue.core.KeyOrder;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;

@@ -5,6 +5,7 @@ package io.mortise.kernel.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.queue.offset.OffsetTable;
 import io.mortise.kernel.timer.TimerWheel;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -14,6 +14,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.ModelTransactions;
+import io.mortise.kernel.queue.reader.FilterTexts;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.queue.DeathReason;

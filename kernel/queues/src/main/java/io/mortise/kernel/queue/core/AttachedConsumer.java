@@ -1,0 +1,443 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.queue.core;
+
+import io.mortise.kernel.delivery.message.RecordCopy;
+import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.kernel.queue.offset.Timed;
+import io.mortise.kernel.timer.TimerService;
+import io.mortise.kernel.timer.TimerWheel;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Address;
+import io.mortise.spi.queue.ConsumerSpec;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.function.Predicate;
+
+/**
+ * The queue-side state of one consumer, as used by the {@link Dispatcher}. Confined to the queue's
+ * executor ({@code QueueExecutor}). Only {@link #wanted} and {@link #settled} are called from the
+ * consumer's event loop.
+ */
+public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
+    /** The maximum number of messages sent to a consumer's event loop but not yet accepted. */
+    private static final int MAX_UNDER_WAY = 512;
+
+    private static final long MAX_BYTES_UNDER_WAY = 256 * 1024;
+
+    private final QueueState queue;
+    private final boolean forDead;
+    private final ConsumerEndpoint end;
+    private final Predicate<Address> readable;
+    private final UnsettledMessages unsettled = new UnsettledMessages();
+    private final ArrayDeque<DeliveryBatch> underWay = new ArrayDeque<>(2);
+    private @Nullable DeliveryBatch filling;
+    private int prefetch;
+
+    /**
+     * The number of single-message requests; {@code answered} counts those that got a message or an
+     * empty result.
+     */
+    private long asked;
+
+    private long answered;
+
+    /**
+     * Single-message requests up to this number have searched the log and may get an empty result.
+     */
+    private long lookedUp;
+
+    /** The duration for the next {@link ConsumerCommands.Kind#RENEW} or lease command. */
+    private long renewMillis;
+
+    private long leaseToken;
+    private long bytesUnderWay;
+    private long lastTag;
+    private long takenTag;
+    private int refusals;
+    private boolean paused;
+    private boolean cancelled;
+    private boolean closed;
+
+    /** True if this consumer is in the list of consumers that have capacity. */
+    boolean listed;
+
+    /** The value of {@link Consumers#nextTurn} when the listener last accepted messages. */
+    long turn;
+
+    /** True if this consumer has resumed after it refused messages on its turn. */
+    boolean resumed;
+
+    /**
+     * Creates the queue-side state of a consumer.
+     *
+     * @param forDead true if the consumer receives dead letters
+     * @param readable tests whether the consumer is authorized to read an address
+     */
+    public AttachedConsumer(
+            QueueState queue, boolean forDead, ConsumerEndpoint end, Predicate<Address> readable) {
+        this.queue = queue;
+        this.forDead = forDead;
+        this.end = end;
+        this.readable = readable;
+        this.prefetch = end.spec().prefetch();
+    }
+
+    ConsumerSpec spec() {
+        return end.spec();
+    }
+
+    /** Returns the counterpart that runs on the consumer's event loop. */
+    ConsumerEndpoint end() {
+        return end;
+    }
+
+    private Dispatcher dispatcher() {
+        return forDead ? queue.deadLetterDispatcher() : queue.dispatcher();
+    }
+
+    /** Registers this consumer with its dispatcher. */
+    public void attach() {
+        dispatcher().consumers().attach(this);
+        dispatcher().scheduleDispatchIfWaiting();
+    }
+
+    // Calls from the consumer's event loop.
+
+    /** Schedules the processing of the consumer's pending commands. */
+    void wanted() {
+        queue.executor().execute(this::drain);
+    }
+
+    /** Runs {@code then} once all earlier settlements are durable. */
+    void settled(Runnable then) {
+        queue.executor()
+                .execute(
+                        () -> {
+                            drain();
+                            queue.writer().whenDurable(refusal -> then.run());
+                        });
+    }
+
+    private void drain() {
+        end.commands().drain(this);
+        resumeDispatch();
+    }
+
+    /** Resumes dispatching after the consumer may have gained capacity or returned a message. */
+    private void resumeDispatch() {
+        dispatcher().consumers().changed(this);
+        dispatcher().scheduleDispatchIfWaiting();
+    }
+
+    @Override
+    public void onCommand(ConsumerCommands.Kind kind, long number) {
+        if (closed && kind != ConsumerCommands.Kind.RESERVE) {
+            return;
+        }
+        switch (kind) {
+            case RESERVE -> reserve(end.nextReservation());
+            case ACKNOWLEDGE -> acknowledge(unsettled.find(number));
+            case ACKNOWLEDGE_UP_TO -> acknowledgeUpTo(number);
+            case RELEASE -> comeBack(unsettled.find(number), ReturnReason.RELEASED);
+            case FAIL -> comeBack(unsettled.find(number), ReturnReason.FAILED);
+            case REJECT -> reject(unsettled.find(number));
+            case RENEW_FOR -> renewMillis = number;
+            case RENEW -> renew(unsettled.find(number), renewMillis);
+            case LEASE_TOKEN -> leaseToken = number;
+            case LEASE -> lease(unsettled.find(number));
+            case TAKEN -> taken(number);
+            case REFUSED -> {
+                refusals++;
+                paused = true;
+                takeBack(number);
+            }
+            case RESUME -> {
+                paused = false;
+                resumed = true;
+            }
+            case TAKE -> {
+                long take = ++asked;
+                queue.owner().upToDate(() -> lookedUp(take));
+            }
+            case PREFETCH -> prefetch = (int) number;
+            case CANCEL -> {
+                cancelled = true;
+                answered = asked;
+                takeBack(number);
+                dispatcher().consumers().cancelled(this);
+            }
+            case CLOSE -> close(number);
+        }
+    }
+
+    private void acknowledge(int at) {
+        if (at >= 0) {
+            long offset = unsettled.offset(at);
+            settle(at).done(offset);
+        }
+    }
+
+    private void reject(int at) {
+        if (at >= 0) {
+            long offset = unsettled.offset(at);
+            settle(at).reject(offset);
+        }
+    }
+
+    private void reserve(ConsumerEndpoint.Reservation wanted) {
+        var reserved = new ReservedMessages(queue);
+        for (long tag : wanted.tags()) {
+            int at = closed ? -1 : unsettled.find(tag);
+            if (at < 0) {
+                reserved.missed();
+            } else {
+                long offset = unsettled.offset(at);
+                reserved.add(settle(at), offset);
+            }
+        }
+        queue.writer().whenDurable(_ -> wanted.answer().complete(reserved));
+    }
+
+    private MessageSource settle(int at) {
+        disarm(at);
+        return unsettled.remove(at);
+    }
+
+    private void acknowledgeUpTo(long tag) {
+        int at = unsettled.oldest();
+        while (at >= 0 && unsettled.tag(at) <= tag) {
+            acknowledge(at);
+            at = unsettled.oldest();
+        }
+    }
+
+    private void comeBack(int at, ReturnReason how) {
+        if (at >= 0) {
+            long offset = unsettled.offset(at);
+            settle(at).requeue(offset, how);
+        }
+    }
+
+    /** See {@link Consumers#moved}. */
+    void moved(MessageSource from, long offset, MessageSource to, long there) {
+        unsettled.move(from, offset, to, there);
+    }
+
+    /** Revokes this consumer's unsettled messages from {@code source} without requeueing them. */
+    void revoke(MessageSource source) {
+        for (int at = unsettled.next(0); at >= 0; at = unsettled.next(at + 1)) {
+            if (unsettled.source(at).equals(source)) {
+                long tag = unsettled.tag(at);
+                acknowledge(at);
+                end.execute(() -> end.overdue(tag));
+            }
+        }
+        dispatcher().consumers().changed(this);
+    }
+
+    // Acknowledgement deadlines.
+
+    private void renew(int at, long millis) {
+        if (at >= 0 && millis == 0) {
+            comeBack(at, ReturnReason.RELEASED);
+        } else if (at >= 0) {
+            disarm(at);
+            arm(at, millis);
+        }
+    }
+
+    private void lease(int at) {
+        if (at >= 0 && queue.overTopic() && unsettled.source(at).isActive()) {
+            long offset = unsettled.offset(at);
+            settle(at).lease(offset, leaseToken, renewMillis);
+        } else {
+            renew(at, renewMillis);
+        }
+    }
+
+    private void arm(int at, long millis) {
+        if (millis >= 0 && spec().settles()) {
+            TimerService<Timed> durations = queue.executor().durations();
+            unsettled.setTimer(
+                    at, durations.add(durations.nowMillis() + millis, this, unsettled.tag(at)));
+        }
+    }
+
+    private void disarm(int at) {
+        int timer = unsettled.timer(at);
+        if (timer != TimerWheel.NONE) {
+            queue.executor().durations().remove(timer);
+            unsettled.setTimer(at, TimerWheel.NONE);
+        }
+    }
+
+    /** Requeues a message whose acknowledgement deadline has passed, and notifies the consumer. */
+    @Override
+    public void due(long tag) {
+        int at = unsettled.find(tag);
+        unsettled.setTimer(at, TimerWheel.NONE);
+        comeBack(at, ReturnReason.RELEASED);
+        end.execute(() -> end.overdue(tag));
+        resumeDispatch();
+    }
+
+    /** Resets the deadline of all unsettled messages to {@code millis} from now; -1 removes it. */
+    void changeWithin(long millis) {
+        for (int at = unsettled.next(0); at >= 0; at = unsettled.next(at + 1)) {
+            disarm(at);
+            arm(at, millis);
+        }
+    }
+
+    /**
+     * Records that the listener accepted all messages up to {@code tag}, so that more may be sent.
+     */
+    private void taken(long tag) {
+        if (tag > takenTag) {
+            turn = dispatcher().consumers().nextTurn();
+        }
+        takenTag = Math.max(takenTag, tag);
+        while (!underWay.isEmpty() && underWay.element().lastTag() <= tag) {
+            DeliveryBatch shown = underWay.remove();
+            bytesUnderWay -= shown.bytes();
+            shown.releaseReserved();
+        }
+        if (!spec().settles()) {
+            acknowledgeUpTo(tag);
+        }
+    }
+
+    /** Requeues the messages that were sent after {@code lastTaken} and never accepted. */
+    private void takeBack(long lastTaken) {
+        taken(lastTaken);
+        int at = unsettled.youngest();
+        while (at >= 0 && unsettled.tag(at) > lastTaken) {
+            comeBack(at, ReturnReason.UNSEEN);
+            at = unsettled.youngest();
+        }
+        takenTag = lastTag;
+        dropUnderWay();
+    }
+
+    private void dropUnderWay() {
+        underWay.forEach(DeliveryBatch::releaseReserved);
+        if (filling != null) {
+            filling.releaseReserved();
+        }
+        underWay.clear();
+        bytesUnderWay = 0;
+        filling = null;
+    }
+
+    private void close(long lastTaken) {
+        closed = true;
+        takeBack(lastTaken);
+        for (int at = unsettled.oldest(); at >= 0; at = unsettled.oldest()) {
+            comeBack(at, ReturnReason.FAILED);
+        }
+        dispatcher().consumers().closed(this);
+    }
+
+    // Calls from the queue.
+
+    /** Returns true if this consumer has capacity for a message. */
+    boolean room() {
+        boolean wanted = takes() || !cancelled && unsettled.size() < prefetch;
+        return wanted
+                && !paused
+                && !closed
+                && lastTag - takenTag < MAX_UNDER_WAY
+                && bytesUnderWay < MAX_BYTES_UNDER_WAY;
+    }
+
+    boolean mayRead(Address address) {
+        return readable.test(address);
+    }
+
+    /** Returns true if a single-message request is pending. */
+    boolean takes() {
+        return asked > answered;
+    }
+
+    /** Returns true if this is a push consumer, which receives messages without requesting each. */
+    boolean counted() {
+        return !cancelled && spec().prefetch() > 0;
+    }
+
+    DeliveryMemory newDeliveryMemory() {
+        return new DeliveryMemory(queue.executor(), () -> dispatcher().scheduleDispatch());
+    }
+
+    /**
+     * Adds a message to the batch that {@link #send} sends next.
+     *
+     * @param reserved the memory reservation of a large message, or null; ownership is taken
+     * @return true if the message is the first of its batch
+     */
+    boolean give(MessageSource source, RecordView record, @Nullable Registration reserved) {
+        long offset = record.offset();
+        boolean first = filling == null;
+        DeliveryBatch deliveryBatch = filling;
+        if (deliveryBatch == null) {
+            deliveryBatch =
+                    new DeliveryBatch(
+                            refusals, lastTag + 1, queue.executor().delivery().nowMillis());
+            filling = deliveryBatch;
+        }
+        if (reserved != null) {
+            deliveryBatch.addReserved(reserved);
+        }
+        RecordCopy copy = record.copy();
+        int returns = source.returns(offset);
+        deliveryBatch.add(copy, source.key().index(), returns, source.death(offset));
+        if (returns != 0) {
+            queue.counters().redelivered.add(1);
+        }
+        bytesUnderWay += copy.sizeBytes();
+        lastTag++;
+        answered += takes() ? 1 : 0;
+        unsettled.add(lastTag, source, offset);
+        arm(unsettled.youngest(), queue.options().acknowledgeWithinMillis());
+        source.handOut(offset, this);
+        return first;
+    }
+
+    /** Sends the batch of the current dispatch run to the consumer's event loop. */
+    void send() {
+        DeliveryBatch deliveryBatch = filling;
+        if (deliveryBatch == null) {
+            return;
+        }
+        filling = null;
+        underWay.add(deliveryBatch);
+        if (!end.execute(() -> end.show(deliveryBatch))) {
+            close(takenTag); // The consumer's event loop has terminated.
+            dispatcher().scheduleDispatchIfWaiting();
+        }
+    }
+
+    private void lookedUp(long take) {
+        lookedUp = Math.max(lookedUp, take);
+        dispatcher().scheduleDispatch();
+    }
+
+    /** Completes the pending single-message requests with an empty result. */
+    void answer() {
+        for (; answered < lookedUp; answered++) {
+            end.execute(end::nothingReady);
+        }
+    }
+
+    /** Closes this consumer because the queue has ended. */
+    public void end(Refusal reason) {
+        closed = true;
+        dropUnderWay();
+        changeWithin(-1);
+        end.execute(() -> end.end(reason));
+    }
+}

@@ -1,0 +1,339 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.queue.core;
+
+import io.mortise.kernel.delivery.message.RecordCopy;
+import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Delivery;
+import io.mortise.spi.queue.ConsumerSpec;
+import io.mortise.spi.queue.DeathReason;
+import io.mortise.spi.queue.QueueConsumer;
+import io.mortise.spi.queue.QueueDelivery;
+import io.mortise.spi.queue.QueueListener;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * The part of a consumer that runs on the consumer's event loop. It delivers messages to the
+ * listener and forwards the consumer's commands to the queue.
+ */
+public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
+    private final ConsumerSpec spec;
+    private final QueueListener listener;
+    private final ConsumerCommands commands = new ConsumerCommands();
+
+    private final ConcurrentLinkedQueue<Reservation> reservations = new ConcurrentLinkedQueue<>();
+
+    /** Messages that a transaction wants to acknowledge. */
+    record Reservation(Collection<Long> tags, CompletableFuture<ReservedMessages> answer) {}
+
+    /** Set before the first delivery. */
+    private @Nullable AttachedConsumer attached;
+
+    private @Nullable RecordView view;
+    private @Nullable ByteBuf fields;
+    private int refusals;
+    private boolean blocked;
+    private volatile boolean active = true;
+    private boolean cancelled;
+    private boolean closed;
+    private long lastTaken;
+
+    // The current delivery.
+    private long tag;
+    private int returns;
+    private int partition;
+    private @Nullable RecordCopy record;
+    private @Nullable DeathReason death;
+
+    public ConsumerEndpoint(ConsumerSpec spec, QueueListener listener) {
+        this.spec = spec;
+        this.listener = listener;
+    }
+
+    public void attach(AttachedConsumer consumer) {
+        attached = consumer;
+    }
+
+    /** See {@link ReservedMessages#of}. */
+    CompletableFuture<ReservedMessages> reserve(Collection<Long> tags) {
+        var reservation = new Reservation(tags, new CompletableFuture<>());
+        reservations.add(reservation);
+        want(ConsumerCommands.Kind.RESERVE, 0);
+        return reservation.answer;
+    }
+
+    /** Removes the next reservation. Called on the queue's executor once per reserve command. */
+    Reservation nextReservation() {
+        return reservations.remove();
+    }
+
+    ConsumerSpec spec() {
+        return spec;
+    }
+
+    /** Sets whether this is the active consumer of a single-active-consumer queue. Thread-safe. */
+    void turn(boolean its) {
+        active = its;
+    }
+
+    @Override
+    public boolean active() {
+        return active;
+    }
+
+    ConsumerCommands commands() {
+        return commands;
+    }
+
+    /**
+     * Runs a task on the consumer's event loop. Thread-safe.
+     *
+     * @return false if the event loop has terminated
+     */
+    boolean execute(Runnable task) {
+        try {
+            spec.loop().execute(task);
+            return true;
+        } catch (RejectedExecutionException ended) {
+            return false;
+        }
+    }
+
+    // Calls from the queue.
+
+    /**
+     * Delivers a batch to the listener. A batch that was sent before the queue knew of the latest
+     * refusal is skipped, because the queue requeues it.
+     */
+    void show(DeliveryBatch deliveryBatch) {
+        if (closed || cancelled || deliveryBatch.refusals != refusals) {
+            return;
+        }
+        RecordView shown = view == null ? new RecordView() : view;
+        view = shown;
+        int count = deliveryBatch.messages.size();
+        for (int i = 0; i < count && !cancelled && !closed; i++) {
+            tag = deliveryBatch.firstTag + i;
+            returns = deliveryBatch.returns(i);
+            death = deliveryBatch.death(i);
+            partition = deliveryBatch.partition(i);
+            record = deliveryBatch.messages.get(i);
+            shown.load(record, deliveryBatch.nowMillis);
+            lastTaken = tag; // Set first: the listener may cancel during the call.
+            if (!listener.deliver(this)) {
+                lastTaken--;
+                refuse();
+                break;
+            }
+        }
+        shown.clear();
+        record = null;
+        fields = null;
+        if (!closed) {
+            listener.flush();
+            want(ConsumerCommands.Kind.TAKEN, lastTaken);
+        }
+    }
+
+    private void refuse() {
+        if (!closed && !cancelled) {
+            refusals++;
+            blocked = true;
+            want(ConsumerCommands.Kind.REFUSED, lastTaken);
+        }
+    }
+
+    void overdue(long late) {
+        if (!closed) {
+            listener.overdue(late);
+        }
+    }
+
+    void nothingReady() {
+        if (!closed && !cancelled) {
+            listener.empty();
+        }
+    }
+
+    void end(Refusal reason) {
+        if (!closed) {
+            closed = true;
+            listener.closed(reason);
+        }
+    }
+
+    // Accessors of the current delivery.
+
+    @Override
+    public long tag() {
+        return tag;
+    }
+
+    @Override
+    public boolean redelivered() {
+        return returns != 0;
+    }
+
+    @Override
+    public int returns() {
+        return Math.max(0, returns);
+    }
+
+    @Override
+    public @Nullable DeathReason death() {
+        return death;
+    }
+
+    @Override
+    public RecordView stored() {
+        if (view == null) {
+            throw new IllegalStateException(
+                    "a delivery is valid only during the listener's deliver callback");
+        }
+        return view;
+    }
+
+    @Override
+    public int partition() {
+        return partition;
+    }
+
+    @Override
+    public ByteBuf recordFields() {
+        if (record == null) {
+            throw new IllegalStateException(
+                    "a delivery is valid only during the listener's deliver callback");
+        }
+        fields = fields == null ? Unpooled.buffer(record.sizeBytes()) : fields.clear();
+        record.writeFields(fields);
+        return fields;
+    }
+
+    @Override
+    public Delivery message() {
+        return stored().present(redelivered());
+    }
+
+    // Consumer commands.
+
+    private void want(ConsumerCommands.Kind kind, long number) {
+        AttachedConsumer consumer = attached;
+        if (consumer != null && commands.add(kind, number)) {
+            consumer.wanted();
+        }
+    }
+
+    private void settle(ConsumerCommands.Kind kind, long settled) {
+        if (!closed) {
+            want(kind, settled);
+        }
+    }
+
+    @Override
+    public void acknowledge(long settled) {
+        settle(ConsumerCommands.Kind.ACKNOWLEDGE, settled);
+    }
+
+    @Override
+    public void acknowledgeUpTo(long settled) {
+        settle(ConsumerCommands.Kind.ACKNOWLEDGE_UP_TO, settled);
+    }
+
+    @Override
+    public void release(long settled) {
+        settle(ConsumerCommands.Kind.RELEASE, settled);
+    }
+
+    @Override
+    public void fail(long settled) {
+        settle(ConsumerCommands.Kind.FAIL, settled);
+    }
+
+    @Override
+    public void reject(long settled) {
+        settle(ConsumerCommands.Kind.REJECT, settled);
+    }
+
+    @Override
+    public void renew(long renewed, long millis) {
+        if (millis < -1) {
+            throw new IllegalArgumentException(
+                    "the acknowledgement timeout must be at least -1 ms, but is " + millis);
+        }
+        settle(ConsumerCommands.Kind.RENEW_FOR, millis);
+        settle(ConsumerCommands.Kind.RENEW, renewed);
+    }
+
+    @Override
+    public void lease(long leased, long token, long millis) {
+        if (token < 0 || millis < 1) {
+            throw new IllegalArgumentException(
+                    "a lease requires a token of at least 0 and a duration of at least 1 ms, but got %d and %d"
+                            .formatted(token, millis));
+        }
+        settle(ConsumerCommands.Kind.RENEW_FOR, millis);
+        settle(ConsumerCommands.Kind.LEASE_TOKEN, token);
+        settle(ConsumerCommands.Kind.LEASE, leased);
+    }
+
+    @Override
+    public CompletionStage<Void> settled() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        AttachedConsumer consumer = attached;
+        if (consumer == null) {
+            done.complete(null);
+        } else {
+            consumer.settled(() -> execute(() -> done.complete(null)));
+        }
+        return done;
+    }
+
+    @Override
+    public void prefetch(int messages) {
+        if (messages < 0) {
+            throw new IllegalArgumentException(
+                    "the prefetch limit must not be negative, but is " + messages);
+        }
+        settle(ConsumerCommands.Kind.PREFETCH, messages);
+    }
+
+    @Override
+    public void take() {
+        settle(ConsumerCommands.Kind.TAKE, 0);
+    }
+
+    @Override
+    public void resume() {
+        if (blocked) {
+            blocked = false;
+            settle(ConsumerCommands.Kind.RESUME, 0);
+        }
+    }
+
+    @Override
+    public void cancel() {
+        if (!cancelled && !closed) {
+            cancelled = true;
+            want(ConsumerCommands.Kind.CANCEL, lastTaken);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!closed) {
+            closed = true;
+            want(ConsumerCommands.Kind.CLOSE, lastTaken);
+        }
+    }
+}

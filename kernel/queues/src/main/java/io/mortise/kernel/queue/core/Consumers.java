@@ -1,0 +1,282 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.queue.core;
+
+import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.kernel.queue.count.QueueCounters;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.queue.QueueOptions;
+import io.mortise.spi.runtime.MemoryBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Selects the consumer for a queue's next message: round robin among the highest-priority consumers
+ * that have capacity, or the single active consumer until it leaves. Confined to the queue's
+ * executor ({@code QueueExecutor}).
+ */
+public final class Consumers {
+    private boolean single;
+    private final QueueCounters counters;
+    private final List<AttachedConsumer> all = new ArrayList<>(0);
+
+    /** The consumers that had capacity when they were last checked, by priority. */
+    private final TreeMap<Integer, ArrayDeque<AttachedConsumer>> free =
+            new TreeMap<>(Comparator.reverseOrder());
+
+    private final List<AttachedConsumer> touched = new ArrayList<>(0);
+
+    /** Null until the first large message. */
+    private @Nullable DeliveryMemory memory;
+
+    /** The number of times that a consumer has accepted messages. */
+    private long turns;
+
+    /** The single active consumer, or null if there is none. */
+    private @Nullable AttachedConsumer active;
+
+    /**
+     * Creates an empty set of consumers.
+     *
+     * @param single true if one consumer receives all messages until it leaves
+     */
+    Consumers(boolean single, QueueCounters counters) {
+        this.single = single;
+        this.counters = counters;
+    }
+
+    /** Returns true if no consumer of any kind is attached. */
+    boolean none() {
+        return all.isEmpty();
+    }
+
+    /** Returns the number of push consumers. */
+    int count() {
+        int count = 0;
+        for (AttachedConsumer each : all) {
+            count += each.counted() ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** Applies the queue's changed options. */
+    void change(QueueOptions from, QueueOptions to) {
+        if (from.singleActiveConsumer() != to.singleActiveConsumer()) {
+            single = to.singleActiveConsumer();
+            active = null;
+            activate();
+            tellTurns();
+            all.forEach(this::changed);
+        }
+        if (from.acknowledgeWithinMillis() != to.acknowledgeWithinMillis()) {
+            all.forEach(each -> each.changeWithin(to.acknowledgeWithinMillis()));
+        }
+    }
+
+    void attach(AttachedConsumer consumer) {
+        all.add(consumer);
+        activate();
+        if (single) {
+            tellTurns();
+        }
+        changed(consumer);
+    }
+
+    private void tellTurns() {
+        all.forEach(each -> each.end().turn(isTurnOf(each)));
+    }
+
+    private boolean isTurnOf(AttachedConsumer consumer) {
+        return !single || consumer.equals(active) || consumer.takes();
+    }
+
+    private void activate() {
+        if (!single || active != null) {
+            return;
+        }
+        for (AttachedConsumer each : all) {
+            boolean first = active == null || each.spec().priority() > active.spec().priority();
+            if (each.counted() && first) {
+                active = each;
+            }
+        }
+        if (active != null) {
+            changed(active);
+        }
+    }
+
+    /**
+     * Lists a consumer as available if it has capacity. A consumer that missed its turn goes ahead
+     * of those that have received a message since.
+     */
+    void changed(AttachedConsumer consumer) {
+        if (!consumer.listed && mayGet(consumer)) {
+            consumer.listed = true;
+            ArrayDeque<AttachedConsumer> equals =
+                    free.computeIfAbsent(consumer.spec().priority(), any -> new ArrayDeque<>(2));
+            boolean passedOver = consumer.resumed && !equals.isEmpty();
+            consumer.resumed = false;
+            if (passedOver && consumer.turn < equals.element().turn) {
+                equals.addFirst(consumer);
+            } else {
+                equals.addLast(consumer);
+            }
+        }
+    }
+
+    /** Returns true if a consumer has capacity and is eligible to receive messages. */
+    boolean mayGet(AttachedConsumer consumer) {
+        return isTurnOf(consumer) && consumer.room();
+    }
+
+    /** Returns the next sequence number for recording when a consumer accepted messages. */
+    long nextTurn() {
+        return ++turns;
+    }
+
+    /** Updates the location of an in-flight message that was copied to another offset. */
+    public void moved(MessageSource from, long offset, MessageSource to, long there) {
+        all.forEach(each -> each.moved(from, offset, to, there));
+    }
+
+    /** See {@link AttachedConsumer#revoke}. */
+    public void revoke(MessageSource source) {
+        all.forEach(each -> each.revoke(source));
+    }
+
+    void cancelled(AttachedConsumer consumer) {
+        if (consumer.equals(active)) {
+            active = null;
+            activate();
+            tellTurns();
+        }
+    }
+
+    void closed(AttachedConsumer consumer) {
+        all.remove(consumer);
+        if (all.isEmpty()) {
+            releaseMemory();
+        }
+        if (consumer.listed) {
+            // A stale entry would retain its plugin's classes until the next message.
+            free.get(consumer.spec().priority()).remove(consumer);
+            consumer.listed = false;
+        }
+        cancelled(consumer);
+    }
+
+    /** Returns true if a consumer has capacity and no memory reservation is pending. */
+    public boolean room() {
+        if (memory != null && memory.waits()) {
+            return false;
+        }
+        for (ArrayDeque<AttachedConsumer> equals : free.values()) {
+            while (!equals.isEmpty()) {
+                if (mayGet(equals.element())) {
+                    return true;
+                }
+                equals.remove().listed = false;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Delivers a message to the next available consumer.
+     *
+     * @return false if the message has to wait; true if it was delivered or no consumer is
+     *     authorized to read it
+     */
+    public boolean hand(MessageSource source, RecordView record) {
+        if (!room()) {
+            return false;
+        }
+        for (ArrayDeque<AttachedConsumer> equals : free.values()) {
+            for (int i = equals.size(); i > 0; i--) {
+                AttachedConsumer next = equals.remove();
+                boolean room = mayGet(next);
+                boolean gets = room && next.mayRead(record.address());
+                if (gets && !give(next, source, record)) {
+                    equals.addFirst(next);
+                    return false;
+                }
+                next.listed = room && mayGet(next);
+                if (next.listed) {
+                    equals.add(next);
+                }
+                if (gets) {
+                    return true;
+                }
+            }
+        }
+        return nobodyMayRead(record);
+    }
+
+    /**
+     * Delivers a message to a consumer that is {@linkplain #mayGet eligible}.
+     *
+     * @return false if the message has to wait for memory
+     */
+    public boolean give(AttachedConsumer consumer, MessageSource source, RecordView record) {
+        Registration reserved = null;
+        if (record.payloadBytes() > MemoryBudget.SMALL_BYTES) {
+            memory = memory == null ? consumer.newDeliveryMemory() : memory;
+            reserved = memory.take(record.payloadBytes());
+            if (reserved == null) {
+                return false;
+            }
+        }
+        if (consumer.give(source, record, reserved)) {
+            touched.add(consumer);
+        }
+        counters.delivered.add(1);
+        return true;
+    }
+
+    private void releaseMemory() {
+        if (memory != null) {
+            memory.release();
+        }
+    }
+
+    private boolean nobodyMayRead(RecordView record) {
+        for (AttachedConsumer each : all) {
+            if (each.mayRead(record.address())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Sends the batches of the current dispatch run. */
+    void flush() {
+        for (int i = 0; i < touched.size(); i++) {
+            touched.get(i).send();
+        }
+        touched.clear();
+    }
+
+    /** Completes the pending single-message requests with an empty result. */
+    void answer() {
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).answer();
+        }
+    }
+
+    /** Closes all consumers because the queue has ended. */
+    void end(Refusal reason) {
+        List.copyOf(all).forEach(each -> each.end(reason));
+        releaseMemory();
+        all.clear();
+        free.clear();
+        touched.clear();
+    }
+}

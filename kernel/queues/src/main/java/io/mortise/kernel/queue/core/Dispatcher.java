@@ -1,0 +1,259 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.queue.core;
+
+import io.mortise.kernel.delivery.feed.BacklogMerge;
+import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.queue.DeathReason;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Dispatches a queue's ready messages to its consumers. Active messages and dead letters have
+ * separate dispatchers. Confined to the queue's executor ({@code QueueExecutor}).
+ */
+public final class Dispatcher {
+    private static final long PAUSE_NANOS = 1_000_000;
+
+    private final QueueState queue;
+    private final Consumers consumers;
+
+    /** The sources that have pending work. */
+    private final ArrayDeque<MessageSource> waiting = new ArrayDeque<>(1);
+
+    private final BacklogMerge merge;
+    private final DeathOrder deaths = new DeathOrder();
+    private boolean scheduled;
+    private boolean pausing;
+    private boolean trimming;
+
+    Dispatcher(QueueState queue, Consumers consumers) {
+        this.queue = queue;
+        this.consumers = consumers;
+        this.merge =
+                new BacklogMerge(
+                        queue.executor().delivery(), queue.owner(), this::scheduleDispatch);
+    }
+
+    public Consumers consumers() {
+        return consumers;
+    }
+
+    /** Returns true if this dispatcher has no consumers and no pending work. */
+    boolean unused() {
+        return waiting.isEmpty() && !scheduled && consumers.none();
+    }
+
+    /** Registers a source for dispatching if it has pending work. */
+    public void waits(MessageSource source) {
+        if (!source.listed && source.waits()) {
+            source.listed = true;
+            waiting.add(source);
+        }
+    }
+
+    /** Removes a source whose partition the queue no longer reads. */
+    public void forget(MessageSource source) {
+        if (source.listed) {
+            waiting.remove(source);
+            scheduleDispatchIfWaiting();
+        }
+    }
+
+    /** Returns the source with the oldest ready message, or null if no message is ready. */
+    @Nullable MessageSource oldest() {
+        MessageSource oldest = null;
+        long least = Long.MAX_VALUE;
+        for (MessageSource each : waiting) {
+            long arrival = each.oldestArrival();
+            if (arrival < least) {
+                least = arrival;
+                oldest = each;
+            }
+        }
+        return oldest;
+    }
+
+    /** Schedules a dispatch run if any source has pending work. */
+    public void scheduleDispatchIfWaiting() {
+        if (!waiting.isEmpty()) {
+            scheduleDispatch();
+        }
+    }
+
+    /** Schedules a dispatch run unless one is already scheduled. */
+    public void scheduleDispatch() {
+        if (!scheduled && !queue.ended()) {
+            scheduled = true;
+            queue.executor().execute(this::pump);
+        }
+    }
+
+    /** Schedules a dispatch run after a short pause. */
+    public void resumeAfterPause() {
+        if (!pausing) {
+            pausing = true;
+            queue.executor()
+                    .later(
+                            () -> {
+                                pausing = false;
+                                scheduleDispatch();
+                            },
+                            PAUSE_NANOS);
+        }
+    }
+
+    private void pump() {
+        scheduled = false;
+        if (queue.ended()) {
+            return;
+        }
+        queue.executor().delivery().beginBacklogRun(queue.owner());
+        boolean more = queue.isFifo() ? dispatchInOrder() : stepEach(true);
+        queue.executor().delivery().endRun();
+        if (more) {
+            scheduleDispatch();
+        } else if (nothingReady()) {
+            consumers.answer();
+        }
+    }
+
+    /** Lets each source search its log, expire messages and, if {@code delivers}, deliver them. */
+    private boolean stepEach(boolean delivers) {
+        int highest = highest();
+        boolean more = false;
+        for (int i = waiting.size(); i > 0; i--) {
+            MessageSource next = waiting.remove(); // Rotate the sources for fairness.
+            next.listed = false;
+            more |=
+                    next.step(
+                            delivers && next.top() >= highest && consumers.room() && !queue.full());
+            waits(next);
+        }
+        return more;
+    }
+
+    private boolean dispatchInOrder() {
+        merge.reset();
+        trimming = !waiting.isEmpty() && waiting.element().isActive() && queue.limits().overflows();
+        boolean searching = hasSeveralSources() && isSearching();
+        int priority = highest();
+        boolean more = false;
+        if (!searching && (trimming || (consumers.room() && !queue.full()))) {
+            more =
+                    deaths.first() == null
+                            ? merge.run(lines(trimming ? 0 : priority))
+                            : dispatchDeaths();
+        }
+        long ready = queue.limits().ready();
+        more |= stepEach(false);
+        return more
+                || ready != queue.limits().ready()
+                || (searching && !isSearching())
+                || highest() != priority;
+    }
+
+    private boolean dispatchDeaths() {
+        for (DeathOrder.Death next = deaths.first(); next != null; next = deaths.first()) {
+            if (!next.line().step()) {
+                return !next.equals(deaths.first());
+            }
+        }
+        return true;
+    }
+
+    /** Returns the order of dead letters, which is empty for active messages. */
+    public DeathOrder deaths() {
+        return deaths;
+    }
+
+    /** Called before a dead letter is added to its ready queue. */
+    public void died(ReadyQueue line, long offset, DeathReason reason) {
+        if (queue.isFifo()) {
+            deaths.add(line, offset, reason, !waiting.isEmpty());
+        }
+    }
+
+    private List<ReadyQueue> lines(int minPriority) {
+        List<ReadyQueue> lines = new ArrayList<>(waiting.size());
+        waiting.forEach(source -> source.collect(minPriority, lines));
+        return lines;
+    }
+
+    boolean hasSeveralSources() {
+        return waiting.size() > 1;
+    }
+
+    /** Returns true if a partition may have earlier messages than those that are known. */
+    public boolean isSearching() {
+        for (MessageSource each : waiting) {
+            if (each.isSearching()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns true if messages are being read to be dropped, because the queue is over its limit.
+     */
+    public boolean isTrimming() {
+        return trimming;
+    }
+
+    /** Returns true if no message of another ready queue must be delivered before this one. */
+    boolean isNext(ReadyQueue line, RecordView record) {
+        return !queue.isFifo() || merge.admits(line, record);
+    }
+
+    void firstMessageChanged() {
+        merge.reset();
+    }
+
+    /**
+     * Returns true if a dead letter must wait, because partitions expire messages independently.
+     */
+    public boolean mayHaveExpiredBefore(RecordView dead) {
+        return queue.options().messageTtlMillis() >= 0
+                && queue.isFifo()
+                && (isSearching()
+                        || lines(0).stream()
+                                .anyMatch(line -> line.mayHaveExpiredBefore(dead.mergeKey())));
+    }
+
+    private boolean nothingReady() {
+        for (MessageSource each : waiting) {
+            if (!each.isBlocked()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns true if a message of the given source may be delivered now. */
+    boolean handsOut(MessageSource source) {
+        return source.top() >= highest() && consumers.room() && !queue.full();
+    }
+
+    private int highest() {
+        int highest = 0;
+        if (queue.options().maxPriority() > 0) {
+            for (MessageSource each : waiting) {
+                highest = Math.max(highest, each.top());
+            }
+        }
+        return highest;
+    }
+
+    /** Closes the consumers and drops pending work because the queue has ended. */
+    void end(Refusal reason) {
+        consumers.end(reason);
+        waiting.clear();
+    }
+}

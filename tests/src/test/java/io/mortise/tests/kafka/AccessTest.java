@@ -114,6 +114,16 @@ class AccessTest {
     }
 
     @Test
+    void aForbiddenTopicDoesNotHideTheTopicsThatAreDescribedAfterIt() throws Exception {
+        try (Admin alice = Admin.create(login("alice", "wonderland"))) {
+            var described = alice.describeTopics(List.of("shut", "watched")).topicNameValues();
+            assertThat(described.get("watched").get().partitions()).hasSize(1);
+            assertThatThrownBy(() -> described.get("shut").get())
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+        }
+    }
+
+    @Test
     void aNameThatNobodyHasIsAsGoodAsNone() throws Exception {
         try (Admin admin = Admin.create(login("stranger", "guess"))) {
             assertThat(admin.listTopics().names().get()).isEmpty();

@@ -55,7 +55,7 @@ public final class DescribeTopicPartitionsHandler
             response.topics().add(topic);
             room -= topic.partitions().size();
             int next = from + topic.partitions().size();
-            if (next < partitionCount(request, name)) {
+            if (topic.errorCode() == Errors.NONE.code() && next < partitionCount(request, name)) {
                 response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(next));
                 break;
             }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.protocol.amqp.codec.LongString;
+import java.util.Base64;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
 
@@ -34,8 +36,17 @@ final class Tables {
             case Instant time -> time.getEpochSecond();
             case Boolean flag -> flag;
             case Number number -> number;
+            case LongString binary -> text(binary);
             case null -> null;
             default -> field.value().toString();
         };
+    }
+
+    /** Returns a binary value as RabbitMQ's management API shows it. */
+    private static String text(LongString binary) {
+        String text = binary.text();
+        return LongString.of(text).equals(binary)
+                ? text
+                : "Not UTF-8, base64 is: " + Base64.getEncoder().encodeToString(binary.bytes());
     }
 }

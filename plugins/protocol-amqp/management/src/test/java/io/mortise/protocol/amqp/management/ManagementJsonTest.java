@@ -71,6 +71,13 @@ class ManagementJsonTest {
     }
 
     @Test
+    void binaryArgumentsAreShownAsTextOrBase64() {
+        assertThat(Tables.json(FieldTable.of(Map.of("a", new byte[] {'o', 'k'}, "b", new byte[] {-1}))))
+                .containsEntry("a", "ok")
+                .containsEntry("b", "Not UTF-8, base64 is: /w==");
+    }
+
+    @Test
     void argumentsAreShownAsTheyWereDeclared() {
         Map<String, @Nullable Object> arguments = new LinkedHashMap<>();
         arguments.put("text", "a");

@@ -227,7 +227,13 @@ final class QueueMaintenance implements InternalPublisher.Events {
     private void expire(DeclaredQueue queue) {
         host.delete(queue, true, false, publisher.lane())
                 .whenComplete(
-                        (_, failure) -> LOG.debug("Queue '{}' has expired", queue.name(), failure));
+                        (_, failure) -> {
+if (failure == null) {
+LOG.debug("Deleted the expired queue '{}'", queue.name());
+} else {
+LOG.debug("Cannot delete the expired queue '{}'", queue.name(), failure);
+}
+});
     }
 
     /**

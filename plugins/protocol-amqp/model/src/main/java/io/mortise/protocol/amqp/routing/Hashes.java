@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.routing;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import io.mortise.protocol.amqp.codec.LongString;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
@@ -44,6 +46,9 @@ final class Hashes {
             BasicProperties properties) {
         if (header != null) {
             FieldValue value = properties.headers().get(header);
+            if (value != null && value.value() instanceof LongString binary) {
+                return new String(binary.bytes(), ISO_8859_1);
+            }
             return value == null ? null : String.valueOf(value.value());
         } else if (property == null) {
             return routingKey;

@@ -64,6 +64,7 @@ class ExchangeTypesTest {
         List.of("a", "b", "c").forEach(queue -> bind(queue, "1"));
         assertThat(queuesOf(i -> headers(Map.of("customer", 7, "n", i)))).hasSize(1);
         assertThat(queuesOf(i -> headers(Map.of("customer", i)))).hasSize(3);
+        assertThat(queuesOf(i -> headers(Map.of("customer", new byte[] {(byte) i})))).hasSize(3);
         assertThat(queuesOf(_ -> BasicProperties.NONE)).hasSize(1);
         table.removeExchange("x");
         for (String property : List.of("message_id", "correlation_id")) {

@@ -2,22 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.amqp;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import io.mortise.connector.testing.TestTools;
+import io.mortise.tests.process.ChildProcess;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A client in another language, which is told the broker's address in URL. */
-public final class ForeignProgram implements AutoCloseable {
+public final class ForeignProgram extends ChildProcess {
     /** Programs in other languages, each in the folder of its library. */
     public static final Path CLIENTS =
             Path.of(System.getProperty("mortise.root"), "tests/src/test/clients");
@@ -25,25 +23,19 @@ public final class ForeignProgram implements AutoCloseable {
     /** Debian's, which finds Debian's packages. */
     public static final String PYTHON = "/usr/bin/python3";
 
-    private final Process process;
-    private final BufferedReader output;
-    private final StringBuilder printed = new StringBuilder();
-
     /** Starts it with {@code folder} as its own. */
     public ForeignProgram(Path folder, String url, List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
         builder.environment().put("URL", url);
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-        process = builder.redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        output = process.inputReader();
+        super(builder, null, Duration.ofMinutes(30));
     }
 
     /** Runs it to its end, which must be a good one, and gives what it printed. */
     public static String run(Path folder, String url, String... command)
             throws IOException, InterruptedException {
         try (var program = new ForeignProgram(folder, url, List.of(command))) {
-            return program.finish();
+            return program.succeeds();
         }
     }
 
@@ -69,29 +61,5 @@ public final class ForeignProgram implements AutoCloseable {
     /** Fails unless this library is installed for {@link #PYTHON}. */
     public static void needPython(String library) {
         TestTools.file(Path.of("/usr/lib/python3/dist-packages", library));
-    }
-
-    /** Reads until it prints that line. */
-    void awaitLine(String expected) throws IOException {
-        String line = output.readLine();
-        while (line != null && !line.equals(expected)) {
-            printed.append(line).append('\n');
-            line = output.readLine();
-        }
-        assertThat(line).as(printed.toString()).isNotNull();
-    }
-
-    /** Waits for its good end, and gives what it printed. */
-    public String finish() throws IOException, InterruptedException {
-        output.lines().forEach(line -> printed.append(line).append('\n'));
-        assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(printed.toString()).isZero();
-        return printed.toString();
-    }
-
-    @Override
-    public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
     }
 }

@@ -42,11 +42,11 @@ class PythonClientsTest {
                             SCRIPTS,
                             broker.url(),
                             List.of(ForeignProgram.PYTHON, "pika_restart.py"));
-            program.awaitLine("stop the broker");
+            program.await("(?m)^stop the broker$");
         }
         try (program;
                 EmbeddedBroker _ = AmqpBroker.builder(data).port("amqp", port).start()) {
-            program.finish();
+            program.succeeds();
         }
     }
 }

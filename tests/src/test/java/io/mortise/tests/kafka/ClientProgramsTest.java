@@ -109,7 +109,7 @@ class ClientProgramsTest {
     void kafkaPythonReadsPastGaps() throws Exception {
         ForeignProgram.needPython("kafka");
         Path script = ForeignProgram.CLIENTS.resolve("python/kafka_python_gaps.py");
-        assertThat(gapValues(run(List.of(ForeignProgram.PYTHON, script.toString())).finish()))
+        assertThat(gapValues(run(List.of(ForeignProgram.PYTHON, script.toString())).succeeds()))
                 .filteredOn(it -> it.startsWith("kept"))
                 .isEqualTo(TopicWithGaps.VALUES);
     }
@@ -147,9 +147,9 @@ class ClientProgramsTest {
         var producer = tool("VerifiableProducer --acks -1 --repeating-keys 7" + common);
         var consumer = tool("VerifiableConsumer --group-id verifier --verbose" + common);
 
-        List<String> acknowledged = records(producer.finish(), "producer_send_success");
+        List<String> acknowledged = records(producer.succeeds(), "producer_send_success");
         assertThat(acknowledged).hasSize(VERIFIED);
-        assertThat(records(consumer.finish(), "record_data"))
+        assertThat(records(consumer.succeeds(), "record_data"))
                 .containsExactlyInAnyOrderElementsOf(acknowledged);
         assertThat(Stored.offsets(admin, "verifier")).isEqualTo(VERIFIED);
     }
@@ -158,7 +158,7 @@ class ClientProgramsTest {
     private String copies(String name, List<String> command) throws Exception {
         create(name + "-in");
         create(name + "-out");
-        String printed = run(command).finish();
+        String printed = run(command).succeeds();
 
         List<String> copies = IntStream.range(0, COPIED).mapToObj(i -> "committed " + i).toList();
         assertThat(printed.lines().filter(it -> it.startsWith("read ")).map(it -> it.substring(5)))

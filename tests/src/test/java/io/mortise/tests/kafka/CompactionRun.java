@@ -38,7 +38,7 @@ final class CompactionRun implements AutoCloseable {
 
     /** Waits for the tool's end. It has found no mismatch, and most records are gone. */
     void verify() throws Exception {
-        assertThat(tester.finish()).contains(", 0 mismatches", "Data verification is completed");
+        assertThat(tester.succeeds()).contains(", 0 mismatches", "Data verification is completed");
         try (Admin admin = broker.admin()) {
             String topic =
                     admin.listTopics().names().get().stream()

@@ -3,24 +3,23 @@
 
 package io.mortise.tests.kafka;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import io.mortise.tests.process.ChildProcess;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A main class of the test class path in a process of its own, which can be killed. */
-public final class JavaProcess implements AutoCloseable {
-    private final Process process;
-    private final Path log;
-
+public final class JavaProcess extends ChildProcess {
     /**
-     * @param first what comes before the test class path
+     * Starts the process.
+     *
+     * @param first the entries that precede the test class path
      */
     public JavaProcess(Path log, List<Path> first, String mainClass, String... arguments)
             throws IOException {
@@ -43,32 +42,16 @@ public final class JavaProcess implements AutoCloseable {
                                 classPath,
                                 mainClass));
         words.addAll(List.of(arguments));
-        this.log = log;
-        this.process =
-                new ProcessBuilder(words)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+        super(new ProcessBuilder(words), log, Duration.ofMinutes(1));
     }
 
     public boolean alive() {
-        return process.isAlive();
-    }
-
-    /** What it has printed so far. */
-    public String output() throws IOException {
-        return new String(Files.readAllBytes(log), UTF_8);
+        return process().isAlive();
     }
 
     /** The end of {@link #output}, for a failure's message. */
-    public String tail() throws IOException {
+    public String tail() {
         String all = output();
         return all.substring(Math.max(0, all.length() - 6000));
-    }
-
-    /** SIGKILL. Returns once it is gone. */
-    @Override
-    public void close() {
-        process.destroyForcibly().onExit().join();
     }
 }

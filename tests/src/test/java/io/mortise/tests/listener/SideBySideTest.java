@@ -16,6 +16,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.mqtt.LeakWatch;
+import io.mortise.tests.process.ChildProcess;
 import io.mortise.tests.smoke.LogLines;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -47,7 +48,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLContext;
 
@@ -88,7 +88,7 @@ class SideBySideTest {
     private static SSLContext trusting;
     private static LeakWatch leaks;
     private static EmbeddedBroker broker;
-    private static Process haproxy;
+    private static ChildProcess haproxy;
 
     @BeforeAll
     static void start() throws Exception {
@@ -154,12 +154,7 @@ class SideBySideTest {
                         + "  mode http\n  http-reuse always\n");
         haproxy = Programs.start(folder, "haproxy", List.of("-db", "-f", "haproxy.cfg"));
         // The check is a LOCAL header and then a TLS handshake.
-        Path log = folder.resolve("haproxy.log");
-        while (!Files.readString(log).contains("Layer6 check passed")) {
-            assertThat(haproxy.waitFor(20, TimeUnit.MILLISECONDS))
-                    .as(Files.readString(log))
-                    .isFalse();
-        }
+        haproxy.await("Layer6 check passed");
     }
 
     private static String front(String name, int port, String options) throws Exception {
@@ -175,7 +170,7 @@ class SideBySideTest {
 
     @AfterAll
     static void stop() throws Exception {
-        Programs.stop(haproxy);
+        haproxy.close();
         broker.close();
         leaks.close();
     }

@@ -19,6 +19,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.mqtt.LeakWatch;
+import io.mortise.tests.process.ChildProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -117,14 +118,14 @@ class WebSocketTest {
                         + ("&url=ws://localhost:" + broker.port("ws"))
                         + ("&url=wss://localhost:" + broker.port("wss") + "/mqtt")
                         + ("&then=" + URLEncoder.encode(foreign, UTF_8));
-        Process chromium = chromium(local);
+        ChildProcess chromium = chromium(local);
         try {
             assertThat(outcomes.poll(120, TimeUnit.SECONDS))
                     .as(() -> "Chromium's log is " + folder.resolve("chromium.log"))
                     .isEqualTo("received ".repeat(6).strip());
             assertThat(outcomes.poll(60, TimeUnit.SECONDS)).isEqualTo("refused ".repeat(4).strip());
         } finally {
-            Programs.stop(chromium);
+            chromium.close();
             pages.stop(0);
         }
     }
@@ -306,7 +307,7 @@ class WebSocketTest {
     }
 
     /** Finds no host but this one, by two names. */
-    private static Process chromium(String url) throws Exception {
+    private static ChildProcess chromium(String url) throws Exception {
         byte[] pin = MessageDigest.getInstance("SHA-256").digest(serverKey);
         // Not in the test's folder, which its processes may write to until they are all gone.
         Path profile = Files.createTempDirectory(ROOT.resolve("tests/target/clients"), "chromium");

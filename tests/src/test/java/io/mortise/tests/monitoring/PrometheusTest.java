@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.monitoring;
 
-import static io.mortise.tests.monitoring.Command.run;
+import static io.mortise.tests.process.ChildProcess.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

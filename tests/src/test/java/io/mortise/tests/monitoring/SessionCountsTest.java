@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.monitoring;
 
-import static io.mortise.tests.monitoring.Command.run;
+import static io.mortise.tests.process.ChildProcess.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.process.ChildProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +63,7 @@ class SessionCountsTest {
             assertThat(counts(broker)).containsExactly(0, 3, 4, 1, 2);
             assertThat(broker.metric("mortise_session_states_in_memory")).isEqualTo(1);
             try (var _ =
-                    new Command(
+                    ChildProcess.bash(
                             "mosquitto_sub"
                                     + broker.mqtt()
                                     + "-V 5 -c -i a -t y -U x/1 -U x/2 --will-topic w")) {

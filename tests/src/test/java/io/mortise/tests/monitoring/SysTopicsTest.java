@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.monitoring;
 
-import static io.mortise.tests.monitoring.Command.run;
+import static io.mortise.tests.process.ChildProcess.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.ChildProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,14 +79,14 @@ class SysTopicsTest {
     }
 
     /** The same clients for either broker; the last one watches. */
-    private static Command useAndWatch(String at) throws Exception {
+    private static ChildProcess useAndWatch(String at) throws Exception {
         run("mosquitto_sub" + at + "-c -E -q 1 -i away -t a/1 -t a/2");
         run("mosquitto_pub" + at + "-q 1 -i one -t b/1 -m hello");
         run("mosquitto_pub" + at + "-q 2 -i two -t b/2 -m 'hello again' -r");
-        return new Command("mosquitto_sub" + at + "-i watcher -t '$SYS/#' -F '%t=%p'");
+        return ChildProcess.bash("mosquitto_sub" + at + "-i watcher -t '$SYS/#' -F '%t=%p'");
     }
 
-    private static Map<String, String> newest(Command watcher) {
+    private static Map<String, String> newest(ChildProcess watcher) {
         Map<String, String> values = new HashMap<>();
         for (String line : watcher.lines()) {
             assertThat(line).startsWith(SYS);
@@ -97,7 +98,7 @@ class SysTopicsTest {
     }
 
     /** The values after an update that began when the watcher was there and counted. */
-    private static Map<String, String> settled(Command watcher) {
+    private static Map<String, String> settled(ChildProcess watcher) {
         for (int i = 0; i < 2; i++) {
             long seen = uptimes(watcher);
             Await.until("another uptime", () -> uptimes(watcher) > Math.max(1, seen));
@@ -105,7 +106,7 @@ class SysTopicsTest {
         return newest(watcher);
     }
 
-    private static long uptimes(Command watcher) {
+    private static long uptimes(ChildProcess watcher) {
         return watcher.lines().stream().filter(it -> it.startsWith(SYS + "uptime")).count();
     }
 
@@ -179,7 +180,7 @@ class SysTopicsTest {
         double appends = broker.metric("mortise_partition_appends_total");
         String sub =
                 "mosquitto_sub" + broker.mqtt() + "-V 5 -q 1 -t '$SYS/+/uptime' -C 3 -F '%r %q' ";
-        try (var asPublished = new Command(sub + "--retain-as-published")) {
+        try (var asPublished = ChildProcess.bash(sub + "--retain-as-published")) {
             assertThat(run(sub)).containsExactlyInAnyOrder("1 0", "0 0", "0 0");
             Await.until("three messages", () -> asPublished.lines().size() == 3);
             assertThat(asPublished.lines()).containsOnly("1 0");
@@ -191,8 +192,8 @@ class SysTopicsTest {
     void wildcardsAndRulesKeepThemFromOthers() throws Exception {
         String sub = "mosquitto_sub" + broker.mqtt() + "-F %t -t factory/end ";
         run("mosquitto_pub" + broker.mqtt() + "-q 1 -r -t factory/end -m 1");
-        try (var all = new Command(sub + "-t '#' -t '+/broker/#'");
-                var plant = new Command(sub + "-u plant -P secret -t '$SYS/#'")) {
+        try (var all = ChildProcess.bash(sub + "-t '#' -t '+/broker/#'");
+                var plant = ChildProcess.bash(sub + "-u plant -P secret -t '$SYS/#'")) {
             Await.until(
                     "both are subscribed",
                     () -> !all.lines().isEmpty() && !plant.lines().isEmpty());
@@ -212,7 +213,7 @@ class SysTopicsTest {
         String pub = "mosquitto_pub" + broker.mqtt() + "-V 5 -m forged ";
         String version = "'" + SYS + "version'";
         try (var watcher =
-                new Command(
+                ChildProcess.bash(
                         "mosquitto_sub"
                                 + broker.mqtt()
                                 + "-F '%t %p' -t '$SYS/mine' -t "
@@ -244,7 +245,7 @@ class SysTopicsTest {
                         + "try_private false\n"
                         + "topic up/# out\n";
         try (var watcher =
-                new Command(
+                ChildProcess.bash(
                         "mosquitto_sub"
                                 + broker.mqtt()
                                 + "-v -t '$SYS/broker/connection/+/state' -t"

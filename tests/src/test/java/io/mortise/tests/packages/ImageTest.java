@@ -118,7 +118,7 @@ final class ImageTest {
         try (Guest guest = image.run()) {
             guest.first().await("Mortise is ready");
 
-            assertThat(guest.first().printed()).doesNotContain(password).doesNotContain("password");
+            assertThat(guest.first().output()).doesNotContain(password).doesNotContain("password");
             assertThat(guest.client(KCAT + password + " -C -t factory -e -q").succeeds().lines())
                     .containsExactly("21.5", "22");
         }
@@ -183,7 +183,7 @@ final class ImageTest {
             guest.client(publish + " -u admin -P from-a-file -m 1").succeeds();
             guest.client(publish + " -u ann -P hers -m 2").succeeds();
             guest.client(publish + " -u ann -P hers -m " + "3".repeat(3_000)).fails();
-            assertThat(broker.printed()).doesNotContain("from-a-file", "has no effect");
+            assertThat(broker.output()).doesNotContain("from-a-file", "has no effect");
             assertThat(guest.start(image.user(), "mortise plugin list").succeeds())
                     .contains("protocol-mqtt")
                     .doesNotContain("kafka", "amqp", "connector");
@@ -196,7 +196,7 @@ final class ImageTest {
         try (Guest guest = image.run(wrong + "=much")) {
             guest.first().await("is not ready");
 
-            assertThat(guest.first().printed()).contains(wrong + ": plugins.protocol-mqtt.max");
+            assertThat(guest.first().output()).contains(wrong + ": plugins.protocol-mqtt.max");
             image.healthCheck(guest).fails();
         }
         try (Guest guest = image.run("MORTISE_LISTENERS__MQTT__PROT=1")) {

@@ -48,7 +48,7 @@ final class TarTest {
             broker.await("#token=\\S+\\s");
 
             guest.client(Packages.manual("The first message").getFirst()).succeeds();
-            assertThat(guest.messagesInConsole(broker.printed(), "factory")).contains("21.5");
+            assertThat(guest.messagesInConsole(broker.output(), "factory")).contains("21.5");
             assertThat(guest.start(Guest.NOBODY, HOME + "/bin/mortise topic list").succeeds())
                     .contains("factory");
             Guest.assertUsesShippedCache(broker, HOME);

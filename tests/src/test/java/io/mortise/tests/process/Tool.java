@@ -5,8 +5,6 @@ package io.mortise.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -19,29 +17,20 @@ final class Tool implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
 
     private final String line;
-    private final Process process;
-    private final Path output;
+    private final ChildProcess process;
 
-    private Tool(String line, Process process, Path output) {
+    private Tool(String line, ChildProcess process) {
         this.line = line;
         this.process = process;
-        this.output = output;
     }
 
     /** Starts a line and lets it run. */
     static Tool start(BrokerProcess broker, String line) throws IOException {
-        Path output = Files.createTempFile("mortise-tool", ".txt");
         String addressed =
                 line.replace("localhost:9092", broker.bootstrap())
                         .replace("mosquitto_pub", "mosquitto_pub -p " + broker.mqttPort())
                         .replace("mosquitto_sub", "mosquitto_sub -p " + broker.mqttPort());
-        Process process =
-                new ProcessBuilder("bash", "-c", "set -o pipefail; " + addressed)
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
-        process.getOutputStream().close();
-        return new Tool(line, process, output);
+        return new Tool(line, ChildProcess.bash(addressed));
     }
 
     /**
@@ -52,17 +41,14 @@ final class Tool implements AutoCloseable {
     static List<String> run(BrokerProcess broker, String line)
             throws IOException, InterruptedException {
         try (Tool tool = start(broker, line)) {
-            assertThat(tool.process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS))
-                    .as("%s ended within %d s", line, TIMEOUT_SECONDS)
-                    .isTrue();
-            assertThat(tool.process.exitValue()).as("%s: %s", line, tool.lines()).isZero();
+            tool.process.succeeds();
             return tool.lines();
         }
     }
 
     /** What it printed so far, without what kcat says about itself. */
-    List<String> lines() throws IOException {
-        return Files.readAllLines(output).stream().filter(it -> !it.startsWith("% ")).toList();
+    List<String> lines() {
+        return process.output().lines().filter(it -> !it.startsWith("% ")).toList();
     }
 
     /**
@@ -88,9 +74,7 @@ final class Tool implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        Files.delete(output);
+    public void close() {
+        process.close();
     }
 }

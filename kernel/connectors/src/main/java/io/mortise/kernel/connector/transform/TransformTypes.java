@@ -64,7 +64,10 @@ final class TransformTypes {
                 Setting.text("target.type", "what a time becomes")
                         .oneOf("string", "unix", "Date", "Time", "Timestamp")
                         .need(),
-                Setting.text("format", "the pattern of times that are text, as for Java's SimpleDateFormat")
+                Setting.text(
+                                "format",
+                                "the pattern of times that are text, as for Java's"
+                                        + " SimpleDateFormat")
                         .orElse(""),
                 Setting.text("unix.precision", "of times that are numbers")
                         .oneOf("seconds", "milliseconds", "microseconds", "nanoseconds")
@@ -110,7 +113,10 @@ final class TransformTypes {
                 TopicTransforms::byTimestamp,
                 Setting.text("topic.format", "new name, with ${topic} and ${timestamp}")
                         .orElse("${topic}-${timestamp}"),
-                Setting.text("timestamp.format", "the pattern for the record's time in UTC, as for Java's DateTimeFormatter")
+                Setting.text(
+                                "timestamp.format",
+                                "the pattern for the record's time in UTC, as for Java's"
+                                        + " DateTimeFormatter")
                         .orElse("yyyyMMdd"));
         plain(
                 MqttFields.TYPE,

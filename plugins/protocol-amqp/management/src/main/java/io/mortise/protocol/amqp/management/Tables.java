@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
-import io.mortise.protocol.amqp.codec.LongString;
-import java.util.Base64;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.codec.LongString;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

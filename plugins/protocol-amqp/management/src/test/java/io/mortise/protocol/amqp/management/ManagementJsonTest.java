@@ -72,7 +72,10 @@ class ManagementJsonTest {
 
     @Test
     void binaryArgumentsAreShownAsTextOrBase64() {
-        assertThat(Tables.json(FieldTable.of(Map.of("a", new byte[] {'o', 'k'}, "b", new byte[] {-1}))))
+        assertThat(
+                        Tables.json(
+                                FieldTable.of(
+                                        Map.of("a", new byte[] {'o', 'k'}, "b", new byte[] {-1}))))
                 .containsEntry("a", "ok")
                 .containsEntry("b", "Not UTF-8, base64 is: /w==");
     }

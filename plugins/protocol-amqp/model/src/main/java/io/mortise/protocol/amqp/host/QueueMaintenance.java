@@ -228,12 +228,15 @@ final class QueueMaintenance implements InternalPublisher.Events {
         host.delete(queue, true, false, publisher.lane())
                 .whenComplete(
                         (_, failure) -> {
-if (failure == null) {
-LOG.debug("Deleted the expired queue '{}'", queue.name());
-} else {
-LOG.debug("Cannot delete the expired queue '{}'", queue.name(), failure);
-}
-});
+                            if (failure == null) {
+                                LOG.debug("Deleted the expired queue '{}'", queue.name());
+                            } else {
+                                LOG.debug(
+                                        "Cannot delete the expired queue '{}'",
+                                        queue.name(),
+                                        failure);
+                            }
+                        });
     }
 
     /**

@@ -3,10 +3,11 @@
 package io.mortise.protocol.amqp.routing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import io.mortise.protocol.amqp.codec.LongString;
+
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
+import io.mortise.protocol.amqp.codec.LongString;
 import io.mortise.protocol.amqp.codec.Property;
 import io.mortise.protocol.amqp.routing.PickingBindings.Choice;
 

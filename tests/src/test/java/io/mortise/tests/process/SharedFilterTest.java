@@ -9,7 +9,6 @@ import io.mortise.connector.testing.TestTools;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -53,11 +52,7 @@ class SharedFilterTest {
     private static List<String> payloads(Tool... tools) {
         List<String> payloads = new ArrayList<>();
         for (Tool tool : tools) {
-            try {
-                tool.lines().stream().filter(it -> it.matches("[mk]\\d+")).forEach(payloads::add);
-            } catch (IOException e) {
-                throw new AssertionError(e);
-            }
+            tool.lines().stream().filter(it -> it.matches("[mk]\\d+")).forEach(payloads::add);
         }
         return payloads;
     }

@@ -10,11 +10,18 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.json.UTF8StreamJsonParser;
 
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 
 /** Rejects invalid UTF-8 that Jackson accepts: it would read the overlong form C1 81 as "A". */
 public final class StrictUtf8 {
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long HIGH_BITS = 0x8080808080808080L;
+
     private StrictUtf8() {}
 
     /** Creates a parser. The bytes are not checked if Jackson detects UTF-16 or UTF-32. */
@@ -29,6 +36,10 @@ public final class StrictUtf8 {
 
     private static boolean isValid(byte[] bytes) {
         int ascii = 0;
+        while (ascii <= bytes.length - Long.BYTES
+                && ((long) LONGS.get(bytes, ascii) & HIGH_BITS) == 0) {
+            ascii += Long.BYTES;
+        }
         while (ascii < bytes.length && bytes[ascii] >= 0) {
             ascii++;
         }

@@ -248,7 +248,7 @@ class EveryGroupConfigTest {
         assertThatThrownBy(() -> walk.set("", HEARTBEAT, "6000"))
                 .hasCauseInstanceOf(InvalidRequestException.class);
         assertThatThrownBy(() -> walk.set("x".repeat(1_001), HEARTBEAT, "6000"))
-                .hasMessageContaining("at most 1000 characters");
+                .hasMessageContaining("longer than 1000 characters");
         set(admin, "same", HEARTBEAT, true).get();
 
         assertThat(walk.describe("same").entries()).allMatch(ConfigEntry::isDefault);

@@ -79,12 +79,8 @@ class KilledBrokerTest {
         Await.until(
                 "the broker",
                 () -> {
-                    try {
-                        assertThat(process.alive()).as(process.tail()).isTrue();
-                        return process.output().contains("is serving");
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
+assertThat(process.alive()).as(process.tail()).isTrue();
+return process.output().contains("is serving");
                 });
         return process;
     }

@@ -12,6 +12,8 @@ import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,6 +93,15 @@ class ConnectionTest {
                     "&trustCertificateKeyStorePassword=test&trustCertificateKeyStoreUrl=file:"
                             + tls.key().resolveSibling("store"),
                     "root");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mysql,not in MySQL's protocol", "mariadb,maxAllowedPacket"})
+    void aGreetingOfSixteenMegabytesIsRefused(String driver, String reason) throws Exception {
+        try (var server = new CannedServer(new byte[] {-1, -1, -1, 0})) {
+            assertThatThrownBy(() -> connect("jdbc:" + driver + "://" + server.address() + "/x?socketTimeout=3000&connectTimeout=3000", "u"))
+                    .hasMessageContaining(reason);
         }
     }
 

@@ -5,6 +5,7 @@ package io.mortise.connector.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.jdbc.TestDatabase.Kind;
@@ -20,6 +21,7 @@ import io.mortise.spi.testing.connector.SinkRun;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
@@ -213,6 +215,9 @@ class SinkTest {
                             "{\"n\":1,\"at\":\"2026-11-20T10:00:00.123456789\"}",
                             "digits of a second's fraction"),
                     Map.entry("{\"n\":1,\"at\":\"2026-02-30T10:00:00\"}", "takes ISO 8601"),
+                    Map.entry("{\"n\":1,\"n\":2}", "has the name 'n' twice"),
+                    Map.entry("{\"n\":1,\"note\":{\"$oid\":\"a\",\"$oid\":\"b\"}}", "column 'note' has the name '$oid' twice"),
+                    Map.entry("{\"n\":1} {}", "not JSON"),
                     Map.entry("[1]", "not a JSON object"),
                     Map.entry("{\"n\":1", "not JSON"));
 
@@ -309,7 +314,10 @@ class SinkTest {
                 set('a','b') | "a,b" | a,b | 3 | "A"
                 binary(2) | "YWI=" | ab | "YQ=="
                 char(4) | "a   " | a | "a "
-                """);
+                tinytext | "%1$s " | %1$s\s | "%1$s  " | "%1$s \\n"
+                tinytext CHARACTER SET utf16 | "%1$s" | %1$s | "%1$s "
+                text | "a " | a\s | "%2$s  "
+                """.formatted("ü".repeat(127), "ü".repeat(32_767)));
     }
 
     @Test
@@ -328,8 +336,69 @@ class SinkTest {
                 timetz(0) | "10:00:00.0+02" | 10:00:00+02 | "10:00:00.6+02"
                 name | "a" | a | "%s"
                 "char" | "a" | a | "abc"
+                "char"[] | ["a"] | {a} | ["abc"]
+                varchar(2)[] | [["a "]] | {{"a "}} | [["a  "]] | "{\\"a  \\"}"
+                char(3)[] | "{ abc , NULL }" | {abc,NULL} | ["abc "] | ["a "]
+                numeric(3,1)[] | "[0:0]={1.5}" | [0:0]={1.5} | "{1.55}"
+                jsonb[] | [{"a":1}] | {"{\\"a\\": 1}"} | [{"a":1,"a":2}] | ["{\\"a\\":1,\\"a\\":2}"]
+                interval | "1.5 years" | 1 year 6 mons | "P1.05Y"
+                interval year | "P1Y12M0DT0H0M0S" | 2 years | "1 year 2 mons" | "1-2" | "P1.5Y" | "360 days" | 1
+                interval year to month | "-1-2" | -1 years -2 mons | "P1M1D" | "1.5 months"
+                interval day | "@ 1 mon 2 weeks ago" | -1 mons -14 days | "24:00:00" | "PT1M" | "P0000-00-01T01:00:00"
+                interval day to hour | "1.5 days" | 1 day 12:00:00 | "1 02:30" | "01:00.0"
+                interval minute | "3 04:05:00" | 3 days 04:05:00 | "04:05:06" | "PT1.5M"
+                interval day to second | "P1Y2DT3.5S" | 1 year 2 days 00:00:03.5
+                interval year[] | ["1 year"] | {"1 year"} | ["1 year 1 day"] | "{P1M}"
                 """
                         .formatted("a".repeat(64)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL,json,true", "POSTGRESQL,jsonb,false", "MYSQL,json,false", "MARIADB,json,true"})
+    void aRepeatedNameInAJsonColumnIsKeptOrRejected(Kind kind, String type, boolean kept)
+            throws Exception {
+        String json = "[{\"a\":1.50,\"b\":{\"a\":0},\"a\":\"x\"}]";
+        try (Carrying carrying =
+                new Carrying(kind, "id int PRIMARY KEY, doc " + type, "errors.tolerance=all", "unknown.fields=ignore")) {
+            carrying.send("1", "{\"doc\":" + json + "}")
+                    .send("2", "{\"doc\":7,\"ignored\":" + json + "}")
+                    .carry();
+            assertThat(carrying.rows("id, doc"))
+                    .isEqualTo(kept ? List.of("1|" + json, "2|7") : List.of("2|7"));
+            assertThat(carrying.rejected())
+                    .hasSize(kept ? 0 : 1)
+                    .allMatch(it -> it.contains("column 'doc' has the name 'a' twice"));
+        }
+    }
+
+    @Test
+    void roundingAllowsRepeatedNamesDroppedFieldsAndCutSpaces() throws Exception {
+        try (Carrying carrying =
+                new Carrying(
+                        Kind.POSTGRESQL,
+                        "id int PRIMARY KEY, n int, doc jsonb, age interval year, tags varchar(1)[]",
+                        "round.values=true")) {
+            carrying.send(
+                            "{\"id\":1,\"id\":2}",
+                            """
+                            {"n": 1, "n": 2, "doc": {"a": 1, "a": 2}, "age": "P1Y2M", "tags": ["a "]}
+                            """)
+                    .carry();
+            assertThat(carrying.rows("*")).containsExactly("2|2|{\"a\": 2}|1 year|{a}");
+        }
+    }
+
+    @Test
+    void anAmbiguousKeyAndOverlongUtf8AreRejected() throws Exception {
+        try (Carrying carrying =
+                new Carrying(Kind.POSTGRESQL, "id int PRIMARY KEY, t text", "errors.tolerance=all")) {
+            carrying.send("{\"id\":1,\"id\":2}", "{}");
+            carrying.harness.append(0, 1, "3", "{\"t\":\"\301\201\"}".getBytes(ISO_8859_1));
+            assertThat(carrying.carry().rejected())
+                    .satisfiesExactly(
+                            it -> assertThat(it).contains("key has the name 'id' twice"),
+                            it -> assertThat(it).contains("Invalid UTF-8"));
+        }
     }
 
     @ParameterizedTest

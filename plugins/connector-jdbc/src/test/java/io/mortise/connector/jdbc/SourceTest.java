@@ -17,6 +17,7 @@ import io.mortise.spi.testing.connector.SinkRun;
 import io.mortise.spi.testing.connector.SourceHarness;
 import io.mortise.spi.testing.connector.SourceRun;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -225,6 +226,56 @@ class SourceTest {
                     .containsExactly(
                             "1={\"number\":1,\"n\":1.50,\"day\":\"2026-01-01\"}",
                             "2={\"number\":2,\"n\":2.00,\"day\":null}");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anInvalidQueryIsNotReportedAsAFailureToConnect(Kind kind) throws Exception {
+        try (SourceHarness harness =
+                        harness(TestDatabase.of(kind), "query=SELECT id FROM WHERE", "incrementing.column.name=id", "topic=numbers");
+                SourceRun run = harness.task()) {
+            assertThatThrownBy(run::start)
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("cannot run the query: SQLSTATE 42");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aRepeatedNameInAJsonColumnIsKept(Kind kind) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, doc json)",
+                "INSERT INTO " + table + " VALUES (1, '{\"a\":1,\"a\":2}')");
+        try (SourceHarness harness = harness(database);
+                SourceRun run = harness.task()) {
+            bring(run, 1);
+            assertThat(texts(harness)).containsExactly("1={\"id\":1,\"doc\":{\"a\":1,\"a\":2}}");
+        }
+    }
+
+    /** The row consists of values that the server's own limit on packets allows. */
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL", "MARIADB"})
+    @Tag("deep")
+    void aRowOfMoreThanAQuarterOfTheHeapFailsTheConnection(Kind kind) throws Exception {
+        int valueBytes = 15_000_000;
+        long limit = Math.min(Runtime.getRuntime().maxMemory() / 4, 1 << 30);
+        var query = new StringBuilder("query=SELECT id");
+        for (int i = 0; i <= limit / valueBytes; i++) {
+            query.append(", repeat('x', n) c").append(i);
+        }
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, n int)",
+                "INSERT INTO " + table + " VALUES (1, " + valueBytes + ")");
+        try (SourceHarness harness =
+                        harness(database, query + " FROM " + table, "incrementing.column.name=id", "topic=large");
+                SourceRun run = harness.task()) {
+            run.start();
+            assertThatThrownBy(run::poll)
+                    .hasMessageContaining(kind == Kind.MYSQL ? "a quarter of the broker's heap" : "maxAllowedPacket");
         }
     }
 

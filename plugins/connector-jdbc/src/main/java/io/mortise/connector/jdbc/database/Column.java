@@ -19,6 +19,7 @@ import java.util.List;
  * @param filledIn whether the database supplies a value if an insert has none
  * @param computed whether the column is generated and cannot be written
  * @param text the properties of the column's character set and collation
+ * @param characterSet MySQL's name of the column's character set, or empty
  */
 public record Column(
         String name,
@@ -31,9 +32,15 @@ public record Column(
         boolean nullable,
         boolean filledIn,
         boolean computed,
-        Characters text) {
+        Characters text,
+        String characterSet) {
     public Column {
         labels = List.copyOf(labels);
+    }
+
+    /** Returns true for PostgreSQL's json and MariaDB's json, which store the text unparsed. */
+    public boolean keepsJsonText() {
+        return kind == Kind.JSON && size == 0 && !type.equals("jsonb");
     }
 
     /** The category of a column's SQL type. */

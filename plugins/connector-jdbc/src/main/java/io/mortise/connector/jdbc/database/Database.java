@@ -137,6 +137,13 @@ public final class Database implements AutoCloseable {
         if (String.valueOf(failure.getMessage()).contains("maxResultBuffer")) {
             message = failure.getMessage();
         }
+        for (Throwable inner = failure.getCause(); inner != null; inner = inner.getCause()) {
+            // The drivers of MySQL and MariaDB report an exceeded limit as a broken connection.
+            if (inner instanceof MySqlMessageLimit.ExceededException
+                    || inner.getClass().getSimpleName().equals("MaxAllowedPacketException")) {
+                message = inner.getMessage();
+            }
+        }
         return "SQLSTATE " + cause.getSQLState() + ": " + message;
     }
 

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -157,6 +158,9 @@ final class MySql extends Dialect {
 
     @Override
     void prepare(Connection connection) throws SQLException {
+        if (driver == DriverKind.MYSQL) {
+            MySqlMessageLimit.apply(connection);
+        }
         connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         try (Statement statement = connection.createStatement()) {
             statement.execute(SESSION);
@@ -279,7 +283,7 @@ final class MySql extends Dialect {
                 row.getString(8).equals("YES"),
                 hasDefault(row.getString(9)) || extra.contains("auto_increment") || computed,
                 computed,
-                characters(row.getString(11), row.getString(12)));
+                characters(row.getString(11), row.getString(12)), Objects.requireNonNullElse(row.getString(11), ""));
     }
 
     /** MariaDB reports the text NULL for a column without a default. */
@@ -619,7 +623,7 @@ final class MySql extends Dialect {
                 true,
                 false,
                 false,
-                Column.Characters.EXACT);
+                Column.Characters.EXACT, "");
     }
 
     /** MySQL's driver either buffers the whole result or, with MIN_VALUE, streams row by row. */

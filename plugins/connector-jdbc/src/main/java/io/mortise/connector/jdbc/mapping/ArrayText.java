@@ -4,6 +4,8 @@ package io.mortise.connector.jdbc.mapping;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.mapping.RecordMappingException;
@@ -52,6 +54,38 @@ final class ArrayText {
             String plain = value.isTextual() ? value.textValue() : value.toString();
             text.append('"').append(plain.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
         }
+    }
+
+    /**
+     * Returns the elements of a literal as one list of strings, without those that are empty or
+     * NULL. Does not validate the literal, because PostgreSQL does.
+     */
+    static JsonNode elements(String literal) {
+        ArrayNode elements = JsonNodeFactory.instance.arrayNode();
+        var element = new StringBuilder();
+        int end = 0; // excludes trailing white space that is neither quoted nor escaped
+        boolean quoted = false;
+        int at = literal.indexOf('{') + 1;
+        while (at < literal.length()) {
+            char c = literal.charAt(at++);
+            if (c == '\\' && at < literal.length()) {
+                end = element.append(literal.charAt(at++)).length();
+            } else if (c == '"') {
+                quoted = !quoted;
+            } else if (!quoted && "{},".indexOf(c) >= 0) {
+                String text = element.substring(0, end);
+                if (!text.isEmpty() && !text.equalsIgnoreCase("NULL")) {
+                    elements.add(text);
+                }
+                element.setLength(0);
+                end = 0;
+            } else if (quoted || c > ' ') {
+                end = element.append(c).length();
+            } else if (end > 0) {
+                element.append(c);
+            }
+        }
+        return elements;
     }
 
     /**

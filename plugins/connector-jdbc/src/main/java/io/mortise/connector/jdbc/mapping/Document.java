@@ -5,7 +5,9 @@ package io.mortise.connector.jdbc.mapping;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +16,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.mortise.connector.jdbc.mapping.SinkSettings.KeyMode;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.mapping.SignedZeroParser;
+import io.mortise.mapping.StrictUtf8;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
@@ -35,29 +38,43 @@ import java.util.TreeMap;
  *
  * @param value the parsed value, or null for a tombstone
  * @param unchanged the fields that an update did not change; they are absent from {@code value}
+ * @param repeating the JSON text of the fields in whose values a name occurs twice; {@code value}
+ *     has only the last occurrence
  */
 public record Document(
-        SinkRecord record, @Nullable JsonNode value, FieldTypes types, List<String> unchanged) {
+        SinkRecord record, @Nullable JsonNode value, FieldTypes types, List<String> unchanged,
+        Map<String, String> repeating) {
     private static final JsonMapper JSON =
             JsonMapper.builder()
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                     .build();
+    private static final ObjectReader LAST_WINS = JSON.readerFor(JsonNode.class);
+    private static final ObjectReader UNIQUE_NAMES =
+            LAST_WINS.with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
     /**
      * Parses a record's value.
      *
-     * @throws RecordMappingException if the value is not a JSON object
+     * @throws RecordMappingException if the value is not a JSON object, or has a field twice
      */
-    public static Document of(SinkRecord record, FieldTypes types) throws RecordMappingException {
+    public static Document of(SinkRecord record, FieldTypes types, SinkSettings settings) throws RecordMappingException {
         byte[] value = record.value();
         if (value == null) {
-            return new Document(record, null, types, List.of());
+            return new Document(record, null, types, List.of(), Map.of());
         }
         JsonNode node;
-        try (var parser = new SignedZeroParser(JSON.createParser(value))) {
-            node = JSON.readTree(parser);
+        Map<String, String> repeating = Map.of();
+        try {
+            try {
+                node = parse(UNIQUE_NAMES, value);
+            } catch (MismatchedInputException repeatedNameOrTrailingText) {
+                node = parse(LAST_WINS, value);
+                if (node != null && node.isObject()) {
+                    repeating = RepeatedNames.inFields(value, settings.round());
+                }
+            }
         } catch (JsonProcessingException e) {
             throw new RecordMappingException("the value is not JSON: " + e.getOriginalMessage());
         } catch (IOException | NumberFormatException e) {
@@ -73,7 +90,13 @@ public record Document(
         List<String> unchanged =
                 types.topLevel().isEmpty() ? placeholders(node) : types.unchanged();
         unchanged.forEach(((ObjectNode) node)::remove);
-        return new Document(record, node, types, unchanged);
+        return new Document(record, node, types, unchanged, repeating);
+    }
+
+    private static @Nullable JsonNode parse(ObjectReader reader, byte[] json) throws IOException {
+        try (var parser = new SignedZeroParser(StrictUtf8.parser(JSON.getFactory(), json))) {
+            return reader.readTree(parser);
+        }
     }
 
     private static List<String> placeholders(JsonNode object) {
@@ -113,14 +136,19 @@ public record Document(
      *
      * @throws RecordMappingException if the key is missing or does not match the columns
      */
-    Map<String, JsonNode> key(List<String> columns) throws RecordMappingException {
+    Map<String, JsonNode> key(SinkSettings settings) throws RecordMappingException {
+        List<String> columns = settings.keyColumns();
         Map<String, JsonNode> parts = new LinkedHashMap<>();
         if (columns.isEmpty()) {
             return parts;
         }
         String text = keyText();
-        JsonNode object = text.startsWith("{") ? parseOrNull(text) : null;
+        Parsed parsed = text.startsWith("{") ? parseText(text) : Parsed.MALFORMED;
+        JsonNode object = parsed.value();
         if (object != null && columns.stream().allMatch(object::has)) {
+            if (parsed.repeatsName() && !settings.round()) {
+                RepeatedNames.requireNone(text, "the record's key");
+            }
             columns.forEach(column -> parts.put(column, object.get(column)));
         } else if (columns.size() == 1) {
             parts.put(columns.getFirst(), TextNode.valueOf(text));
@@ -137,7 +165,7 @@ public record Document(
     public Map<String, JsonNode> members(SinkSettings settings) throws RecordMappingException {
         Map<String, JsonNode> members =
                 settings.keyMode() == KeyMode.RECORD_KEY
-                        ? key(settings.keyColumns())
+                        ? key(settings)
                         : new LinkedHashMap<>();
         if (value != null) {
             value.properties()
@@ -145,6 +173,28 @@ public record Document(
         }
         unchanged.forEach(name -> members.putIfAbsent(name, NullNode.getInstance()));
         return members;
+    }
+
+    /**
+     * The result of parsing text.
+     *
+     * @param value the value, or null if the text is malformed
+     * @param repeatsName whether {@code value} lacks a value because its name occurs again
+     */
+    record Parsed(@Nullable JsonNode value, boolean repeatsName) {
+        static final Parsed MALFORMED = new Parsed(null, false);
+    }
+
+    /** Parses JSON without losing digits. */
+    static Parsed parseText(String text) {
+        try {
+            return new Parsed(UNIQUE_NAMES.readTree(text), false);
+        } catch (MismatchedInputException repeatedNameOrTrailingText) {
+            JsonNode value = parseOrNull(text);
+            return new Parsed(value, value != null);
+        } catch (JsonProcessingException | NumberFormatException noJson) {
+            return Parsed.MALFORMED;
+        }
     }
 
     /** Parses JSON without losing digits. Returns null if the text is malformed. */

@@ -4,6 +4,7 @@ package io.mortise.connector.jdbc.mapping;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Table;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /** Maps records whose values are JSON objects to rows of one table. Performs no I/O. */
 public final class RowMapper {
     private static final int MAX_SHAPES = 1_000;
+    private static final FieldType JSON_TEXT = FieldType.of(FieldType.Kind.JSON_TEXT);
 
     private final SinkSettings settings;
     private final Table table;
@@ -80,7 +82,7 @@ public final class RowMapper {
         @Nullable Object[] found = new @Nullable Object[table.columns().size()];
         BitSet given = new BitSet(found.length);
         if (settings.keyMode() == KeyMode.RECORD_KEY) {
-            for (var part : document.key(settings.keyColumns()).entrySet()) {
+            for (var part : document.key(settings).entrySet()) {
                 set(
                         found,
                         given,
@@ -94,12 +96,7 @@ public final class RowMapper {
             return deletion(record, found);
         }
         for (var member : object.properties()) {
-            member(
-                    found,
-                    given,
-                    member.getKey(),
-                    member.getValue(),
-                    document.type(member.getKey()));
+            member(found, given, document, member.getKey(), member.getValue());
         }
         clearAbsent(document, found, given);
         for (String name : document.unchanged()) {
@@ -157,9 +154,9 @@ public final class RowMapper {
     private void member(
             @Nullable Object[] found,
             BitSet given,
+            Document document,
             String name,
-            JsonNode value,
-            @Nullable FieldType type)
+            JsonNode value)
             throws RecordMappingException {
         int place = table.columnIndex(name);
         if (place < 0) {
@@ -174,7 +171,16 @@ public final class RowMapper {
                                 + "' (unknown.fields is reject)");
             }
         } else if (!given.get(place)) { // a value from the record's key takes precedence
-            set(found, given, place, value, type);
+            Column column = table.columns().get(place);
+            String repeating = document.repeating().get(name);
+            if (repeating != null && column.kind() == Column.Kind.JSON) {
+                set(found, given, place, TextNode.valueOf(repeating), JSON_TEXT);
+            } else {
+                if (repeating != null && !column.computed()) {
+                    values.requireUniqueNames(column, repeating);
+                }
+                set(found, given, place, value, document.type(name));
+            }
         } else if (!keys.contains(table.columns().get(place).name())) {
             throw new RecordMappingException(
                     "column '" + table.columns().get(place).name() + "' is given twice");

@@ -109,8 +109,7 @@ public record SinkSettings(
                                 .in(ROWS),
                         Setting.flag(
                                         "round.values",
-                                        "round numbers and times that have more digits than"
-                                                + " their column; otherwise the record is rejected")
+                                        "round or cut a value that its column cannot keep exactly, such as a number with more digits; otherwise the record is rejected")
                                 .orElse("false")
                                 .in(ROWS),
                         Setting.text(

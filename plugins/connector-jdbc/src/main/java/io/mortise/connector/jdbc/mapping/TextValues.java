@@ -16,6 +16,11 @@ import java.util.stream.Stream;
  * reinterprets a value without an error.
  */
 final class TextValues {
+    /** The end of the reason for an interval that {@link IntervalFields} rejects. */
+    static final String SMALLER_FIELDS =
+            "has a part that the type does not keep, or a notation that cannot be checked;"
+                    + " round.values=true allows it";
+
     private static final int MAX_NAME_BYTES = 63;
     private static final int MICROSECONDS = 6;
     private static final Pattern YEAR =
@@ -49,16 +54,59 @@ final class TextValues {
             require(YEAR.matcher(text).matches(), column, "takes 0 and 1901 to 2155");
             return text.startsWith("0") ? "0000" : text; // MySQL reads the text 0 as 2000.
         } else if (type.equals("name") || type.equals("\"char\"")) {
-            int bytes = type.equals("name") ? MAX_NAME_BYTES : 1;
-            require(
-                    text.getBytes(UTF_8).length <= bytes
-                            || (bytes == 1 && text.matches("\\\\[0-3][0-7]{2}")),
-                    column,
-                    "the value has more than " + bytes + " bytes");
+            require(!exceedsBytes(type, text), column, "the value has more than " + maxBytes(type) + " bytes");
         } else if (!round && losesDigits(column, text)) {
             throw rejection(column, "the value has more digits" + Values.remedy());
+        } else if (!round && type.startsWith("interval") && IntervalFields.loses(type, text)) {
+            throw rejection(column, "the value " + SMALLER_FIELDS);
         }
         return text;
+    }
+
+    /** Returns true if PostgreSQL's type name or "char" would cut the text. */
+    static boolean exceedsBytes(String type, String text) {
+        int bytes = maxBytes(type);
+        return text.getBytes(UTF_8).length > bytes
+                && !(bytes == 1 && text.matches("\\\\[0-3][0-7]{2}"));
+    }
+
+    private static int maxBytes(String type) {
+        return type.startsWith("name") ? MAX_NAME_BYTES : 1;
+    }
+
+    /**
+     * Returns true if the text ends with white space and may exceed the bytes of one of MySQL's
+     * text types. Even in strict mode, MySQL reports no error if it cuts only white space.
+     */
+    static boolean losesWhiteSpace(Column column, String text) {
+        if (text.isEmpty()
+                || text.charAt(text.length() - 1) > ' '
+                || column.characterSet().isEmpty()) {
+            return false;
+        }
+        return switch (column.type()) {
+            case "tinytext" -> bytes(column.characterSet(), text) > 0xff;
+            case "text" -> bytes(column.characterSet(), text) > 0xffff;
+            case "mediumtext" -> bytes(column.characterSet(), text) > 0xff_ffff;
+            default -> false;
+        };
+    }
+
+    /** Returns the length in a character set of MySQL, or an upper bound for East Asian ones. */
+    private static long bytes(String characterSet, String text) {
+        return switch (characterSet) {
+            case "utf8", "utf8mb3", "utf8mb4" -> text.getBytes(UTF_8).length;
+            case "ucs2", "utf16", "utf16le" -> 2L * text.length();
+            case "utf32" -> 4L * text.codePointCount(0, text.length());
+            case "big5", "cp932", "euckr", "gb2312", "gbk", "sjis" -> bytes(text, 2);
+            case "eucjpms", "ujis" -> bytes(text, 3);
+            case "gb18030" -> bytes(text, 4);
+            default -> text.length();
+        };
+    }
+
+    private static long bytes(String text, int beyondAscii) {
+        return text.codePoints().mapToLong(it -> it < 0x80 ? 1 : beyondAscii).sum();
     }
 
     /**

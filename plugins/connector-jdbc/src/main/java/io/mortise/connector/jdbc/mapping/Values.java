@@ -82,19 +82,20 @@ final class Values {
 
     private String array(Column column, JsonNode value, @Nullable FieldType type)
             throws RecordMappingException {
-        if (!value.isArray()) {
-            return plain(value);
+        if (!round) {
+            ArrayElements.requireExact(
+                    column, value.isArray() ? value : ArrayText.elements(plain(value)));
         }
-        if (!round && ArrayElements.loseDigits(column, value)) {
-            throw new RecordMappingException(
-                    "column '"
-                            + column.name()
-                            + "' is of type "
-                            + column.type()
-                            + ", which cannot keep all digits of an element"
-                            + remedy());
+        return value.isArray()
+                ? ArrayText.of(value, type != null && type.kind() == FieldType.Kind.BYTES)
+                : plain(value);
+    }
+
+    /** Rejects JSON in which an object repeats a name, unless rounding is allowed. */
+    void requireUniqueNames(Column column, String json) throws RecordMappingException {
+        if (!round) {
+            RepeatedNames.requireNone(json, "the value for column '" + column.name() + "'");
         }
-        return ArrayText.of(value, type != null && type.kind() == FieldType.Kind.BYTES);
     }
 
     /** Drivers would replace half of a surrogate pair with a question mark. */
@@ -121,11 +122,16 @@ final class Values {
                 value.isTextual()
                         && (declared == FieldType.Kind.JSON_TEXT
                                 || declared == FieldType.Kind.STRING);
-        JsonNode parsed = mayBeEncoded ? Document.parseOrNull(value.textValue()) : null;
+        Document.Parsed text =
+                mayBeEncoded ? Document.parseText(value.textValue()) : Document.Parsed.MALFORMED;
+        JsonNode parsed = text.value();
         boolean encoded =
                 mayBeEncoded
                         && (declared == FieldType.Kind.JSON_TEXT
                                 || (parsed != null && parsed.isContainerNode()));
+        if (text.repeatsName() && !column.keepsJsonText()) {
+            requireUniqueNames(column, value.textValue());
+        }
         if (column.size() > 0
                 && !round
                 && losesDigits(encoded && parsed != null ? parsed : value)) {
@@ -336,6 +342,15 @@ final class Values {
                             + column.type()
                             + ", which does not keep the value's trailing spaces;"
                             + " round.values=true allows it");
+        }
+        if (!round && TextValues.losesWhiteSpace(column, text)) {
+            throw new RecordMappingException(
+                    "column '"
+                            + column.name()
+                            + "' is of type "
+                            + column.type()
+                            + ", which has too few bytes for the value with its trailing spaces;"
+                            + " round.values=true cuts them");
         }
         if (column.text().basicPlane()
                 && text.chars().anyMatch(c -> Character.isSurrogate((char) c))) {

@@ -111,7 +111,7 @@ final class Batches {
             for (int i = from; i < records.size() && stopped == null; i++) {
                 SinkRecord record = records.get(i);
                 try {
-                    Document document = Document.of(record, types.read(record.headers()));
+                    Document document = Document.of(record, types.read(record.headers()), settings);
                     tables.open(record.origin());
                     TableChanges.Change change = tables.needed(document);
                     if (change != null && !rows.isEmpty()) {

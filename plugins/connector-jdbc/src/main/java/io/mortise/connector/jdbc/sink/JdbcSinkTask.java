@@ -108,7 +108,7 @@ public final class JdbcSinkTask implements SinkTask {
         try {
             return List.of(
                     settings.tableFor(record.origin()),
-                    Document.of(record, FieldTypes.NONE).keyTexts(settings));
+                    Document.of(record, FieldTypes.NONE, settings).keyTexts(settings));
         } catch (RecordMappingException e) {
             return null;
         }

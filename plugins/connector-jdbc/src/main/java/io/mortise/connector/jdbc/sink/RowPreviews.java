@@ -36,7 +36,13 @@ public final class RowPreviews {
     public static List<RecordPreview> of(
             Drivers drivers, SinkSettings settings, List<SinkRecord> records)
             throws RetriableException {
-        try (Database database = settings.connection().open(drivers)) {
+        Database database;
+        try {
+            database = settings.connection().open(drivers);
+        } catch (SQLException e) {
+            throw settings.connection().refused(e);
+        }
+        try (database) {
             var rows = new RowPreviews(database, settings);
             List<RecordPreview> previews = new ArrayList<>();
             for (SinkRecord record : records) {
@@ -48,12 +54,12 @@ public final class RowPreviews {
             }
             return previews;
         } catch (SQLException e) {
-            throw settings.connection().refused(e);
+            throw Database.translated(database.dialect(), "cannot look up the tables", e);
         }
     }
 
     private RecordPreview preview(SinkRecord record) throws SQLException, RecordMappingException {
-        Document document = Document.of(record, types.read(record.headers()));
+        Document document = Document.of(record, types.read(record.headers()), settings);
         tables.open(record.origin());
         String table = settings.tableFor(record.origin());
         String insert = settings.upsert() ? "upsert" : "insert";

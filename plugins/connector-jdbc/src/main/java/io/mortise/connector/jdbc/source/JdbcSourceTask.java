@@ -62,11 +62,22 @@ public final class JdbcSourceTask implements SourceTask {
     public void start(Map<String, String> committed) throws RetriableException {
         stop();
         positions = Map.copyOf(committed);
+        Database database = connect();
+        var opened = new Open(database, new TableSearch(database, settings));
+        open = opened;
         try {
-            Database database = settings.connection().open(drivers);
-            var opened = new Open(database, new TableSearch(database, settings));
-            open = opened;
             findTables(opened.search);
+        } catch (SQLException e) {
+            throw Database.translated(
+                    database.dialect(),
+                    settings.query().isEmpty() ? "cannot look up the tables" : "cannot run the query",
+                    e);
+        }
+    }
+
+    private Database connect() throws RetriableException {
+        try {
+            return settings.connection().open(drivers);
         } catch (SQLException e) {
             throw settings.connection().refused(e);
         }

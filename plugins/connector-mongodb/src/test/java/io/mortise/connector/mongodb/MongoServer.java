@@ -59,6 +59,7 @@ final class MongoServer implements AutoCloseable {
         command.addAll(List.of("--dbpath", folder.resolve("data").toString()));
         command.addAll(List.of("--wiredTigerCacheSizeGB", "0.25"));
         command.addAll(List.of("--setParameter", "diagnosticDataCollectionEnabled=false"));
+        command.addAll(List.of("--setParameter", "enableTestCommands=1"));
         if (replicated) {
             command.addAll(List.of("--replSet", "rs", "--oplogSize", "16"));
         }

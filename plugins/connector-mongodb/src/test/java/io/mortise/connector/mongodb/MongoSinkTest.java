@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.mongodb.client.model.CreateCollectionOptions;
+import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.IndexOptions;
+import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.ValidationOptions;
 
 import io.mortise.connector.mongodb.sink.MongoSink;
@@ -179,6 +181,59 @@ class MongoSinkTest {
         assertThat(server.documents(topic))
                 .containsExactly(
                         "{\"_id\": \"a\", \"$set\": {\"x\": 1}, \"b.c\": \"$d\", \"\": 0}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"position,replace", "key,replace", "key,update", "key,insert"})
+    void theTimestampZeroAndADbPointerAreExactOrRejected(String strategy, String mode) throws Exception {
+        String json =
+                """
+                {"at": {"$timestamp": {"t": 0, "i": 0}},
+                 "to": {"$dbPointer": {"$ref": "a.b", "$id": {"$oid": "507f1f77bcf86cd799439011"}}}}
+                """;
+        var settings = Map.of("document.id.strategy", strategy, "writemodel.strategy", mode);
+        List<String> rejected = carry(settings, "new", json, "old", "{}", "old", json);
+        boolean inserts = mode.equals("insert");
+        assertThat(rejected).hasSize(inserts ? 2 : 0).allMatch(it -> it.contains("timestamp 0"));
+        assertThat(server.collection(topic).find(Filters.exists("at")).projection(Projections.excludeId()))
+                .hasSize(inserts ? 0 : 2)
+                .allMatch(BsonDocument.parse(json)::equals);
+    }
+
+    /** With three failures, four records are halved twice, and the first then fails alone. */
+    @ParameterizedTest
+    @CsvSource({"1,0", "3,1"})
+    void aTransactionThatExceedsTheCacheIsDivided(int failures, int rejections) throws Exception {
+        server.client()
+                .getDatabase("admin")
+                .runCommand(
+                        BsonDocument.parse(
+                                """
+                                {configureFailPoint: 'failCommand', mode: {times: %d}, data:
+                                 {failCommands: ['insert'], namespace: '%s.%s', errorCode: 388}}
+                                """
+                                        .formatted(failures, MongoServer.DATABASE, topic)));
+        assertThat(carry(Map.of(), "a", "{}", "b", "{}", "c", "{}", "d", "{}"))
+                .hasSize(rejections)
+                .allSatisfy(it -> assertThat(it).contains("0: the document is too large", "code 388"));
+        assertThat(server.collection(topic).countDocuments()).isEqualTo(4 - rejections);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'a.b,a_b',1", "'a.b_c,x,a_b.c',1", "'a.b,a.c,a.b',0"})
+    void idFieldsMustHaveDifferentNamesInTheId(String fields, int faults) {
+        var settings =
+                new Settings(
+                        Map.of(
+                                "connection.uri", server.uri(),
+                                "database", "shop",
+                                "collection", "orders",
+                                "document.id.strategy", "fields",
+                                "document.id.fields", fields,
+                                "delete.on.null.values", "false"));
+        assertThat(new MongoSink().validate(settings))
+                .hasSize(faults)
+                .allMatch(it -> it.setting().equals("document.id.fields"));
     }
 
     @Test

@@ -21,11 +21,14 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.Document;
+import org.bson.RawBsonDocument;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,6 +87,48 @@ class MongoSourceTest {
 
     private static String text(byte[] bytes) {
         return new String(bytes, UTF_8);
+    }
+
+    @Test
+    void aDbPointerKeepsItsType() throws Exception {
+        String pointer = "{'$dbPointer': {'$ref': 'a.b', '$id': {'$oid': '507f1f77bcf86cd799439011'}}}";
+        var document = BsonDocument.parse("{_id: %1$s, list: [%1$s, 1]}".formatted(pointer));
+        server.collection(name).insertOne(document);
+        try (SourceHarness harness =
+                        harness("startup.mode", "copy_existing", "publish.full.document.only", "true");
+                SourceRun run = harness.task()) {
+            run.bring(records -> !records.isEmpty());
+            assertThat(values(harness).getFirst()).isEqualTo(document);
+            assertThat(text(harness.records().getFirst().key())).contains("$dbPointer");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "all"})
+    void aDocumentWithInvalidUtf8IsRejected(String tolerance) throws Exception {
+        var raw = RawBsonDocument.parse("{_id: 2, text: 'x'}");
+        byte[] bytes = new byte[raw.getByteBuffer().remaining()];
+        raw.getByteBuffer().get(bytes);
+        bytes[bytes.length - 3] = (byte) 0xc1;
+        server.collection(name)
+                .insertMany(
+                        List.of(
+                                BsonDocument.parse("{_id: 1, text: '\\ufffd'}"),
+                                new RawBsonDocument(bytes),
+                                BsonDocument.parse("{_id: 3}")));
+        try (SourceHarness harness =
+                        harness("startup.mode", "copy_existing", "errors.tolerance", tolerance);
+                SourceRun run = harness.task()) {
+            run.start();
+            List<String> keys = run.poll().stream().map(it -> text(it.key())).toList();
+            if (tolerance.equals("all")) {
+                assertThat(keys).startsWith("{\"_id\": 1}", "{\"_id\": 3}");
+            } else {
+                assertThat(keys).containsExactly("{\"_id\": 1}");
+                assertThatThrownBy(run::poll)
+                        .hasMessageContainingAll("{\"_id\": 2}", "not valid UTF-8");
+            }
+        }
     }
 
     @Test

@@ -146,6 +146,9 @@ public final class DocumentMapper {
                                 + source.partition()
                                 + "#"
                                 + source.offset());
+        if (Documents.hasZeroTimestamp(document)) {
+            return write.with(Documents.replace(id, document));
+        }
         WriteModel<BsonDocument> insert = Documents.insert(id, document);
         return new Write(source, write.collection(), insert, Documents.replace(id, document), null);
     }
@@ -156,7 +159,7 @@ public final class DocumentMapper {
         }
         var id = new BsonDocument();
         for (String field : idFields) {
-            id.put(field.replace('.', '_'), field(document, field));
+            id.put(SinkSettings.nameInId(field), field(document, field));
         }
         return id;
     }

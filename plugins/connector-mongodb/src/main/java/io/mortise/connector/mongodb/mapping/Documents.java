@@ -15,6 +15,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.bson.BsonUndefined;
 import org.bson.BsonValue;
 
@@ -51,6 +52,14 @@ final class Documents {
 
     static WriteModel<BsonDocument> insert(BsonValue id, BsonDocument document)
             throws RecordMappingException {
+        if (hasZeroTimestamp(document)) {
+            throw new RecordMappingException(
+                    "it has the timestamp 0 at its top level, which MongoDB would replace with the"
+                            + " current time in an insert; use "
+                            + SinkSettings.WRITE_MODE
+                            + "="
+                            + SinkSettings.REPLACE);
+        }
         BsonDocument whole = byId(id);
         document.forEach(whole::putIfAbsent);
         return new InsertOneModel<>(whole);
@@ -65,7 +74,7 @@ final class Documents {
             whole = document.clone();
             whole.remove(ID);
         }
-        if (plain(whole, false)) {
+        if (plain(whole, false) && !hasZeroTimestamp(whole)) {
             return new ReplaceOneModel<>(filter, whole, REPLACE);
         }
         return new UpdateOneModel<>(
@@ -101,6 +110,21 @@ final class Documents {
     static WriteModel<BsonDocument> updateExisting(BsonValue id, BsonDocument document)
             throws RecordMappingException {
         return update(id, document, EXISTING);
+    }
+
+    /**
+     * Returns true if MongoDB would set a field to the current time. It does so in inserts and
+     * replacements, but not in updates with operators or a pipeline.
+     */
+    static boolean hasZeroTimestamp(BsonDocument document) {
+        for (var field : document.entrySet()) {
+            if (field.getValue() instanceof BsonTimestamp time
+                    && time.getValue() == 0
+                    && !field.getKey().equals(ID)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean plain(BsonDocument document, boolean asPaths) {

@@ -7,9 +7,11 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 
 import io.mortise.mapping.RecordMappingException;
+import io.mortise.mapping.StrictUtf8;
 
 import org.bson.BSONException;
 import org.bson.BsonArray;
@@ -38,7 +40,11 @@ import java.util.regex.Pattern;
  * long nor a double can represent becomes a decimal.
  */
 public final class JsonToBson {
-    private static final JsonFactory JSON = new JsonFactory();
+
+    /** Its generators check the names in the extended JSON that {@link #extended} copies. */
+    private static final JsonFactory JSON =
+            JsonFactory.builder().enable(StreamWriteFeature.STRICT_DUPLICATE_DETECTION).build();
+
     private static final JsonFactory LEGACY =
             JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
@@ -109,7 +115,7 @@ public final class JsonToBson {
     private static BsonValue read(
             byte[] json, JsonFactory factory, boolean plain, Predicate<String> plainField)
             throws RecordMappingException {
-        try (JsonParser in = factory.createParser(json)) {
+        try (JsonParser in = StrictUtf8.parser(factory, json)) {
             JsonToken first = in.nextToken();
             if (first == null) {
                 throw new RecordMappingException("not JSON: the input is empty");
@@ -182,7 +188,11 @@ public final class JsonToBson {
                 throw new RecordMappingException("a field's name contains the character NUL");
             }
             boolean plainValue = plain || (depth == 1 && plainField.test(name));
-            object.put(unicode(name), value(in, in.nextToken(), depth + 1, plainValue, plainField));
+            BsonValue value = value(in, in.nextToken(), depth + 1, plainValue, plainField);
+            if (object.put(unicode(name), value) != null) {
+                throw new RecordMappingException(
+                        "the name '" + name + "' occurs twice in one JSON object");
+            }
             name = in.nextFieldName();
         }
         return object;

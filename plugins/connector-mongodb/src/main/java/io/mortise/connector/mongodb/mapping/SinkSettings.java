@@ -9,7 +9,9 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.TrustedCertificates;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Settings of the sink, named as in MongoDB's own connector for Kafka where they mean the same. */
 public final class SinkSettings {
@@ -117,6 +119,9 @@ public final class SinkSettings {
             faults.add(
                     new SettingFault(ID_FIELDS, "is needed with " + ID_STRATEGY + "=" + BY_FIELDS));
         }
+        if (strategy.equals(BY_FIELDS)) {
+            faults.addAll(collisions(settings.list(ID_FIELDS)));
+        }
         if (settings.flag(DELETES)
                 && !strategy.equals(BY_KEY)
                 && settings.text(CAPTURE).equals(NO_CAPTURE)) {
@@ -131,6 +136,26 @@ public final class SinkSettings {
                                     + " by its key"));
         }
         return faults;
+    }
+
+    private static List<SettingFault> collisions(List<String> idFields) {
+        Map<String, String> byName = new HashMap<>();
+        for (String field : idFields) {
+            String other = byName.put(nameInId(field), field);
+            if (other != null && !other.equals(field)) {
+                return List.of(
+                        new SettingFault(
+                                ID_FIELDS,
+                                "has %s and %s, which would both be named %s in the _id; rename one with a transform"
+                                        .formatted(other, field, nameInId(field))));
+            }
+        }
+        return List.of();
+    }
+
+    /** Returns the name that a field has in an {@code _id} of several fields. */
+    static String nameInId(String field) {
+        return field.replace('.', '_');
     }
 
     /** Returns true unless the sink only inserts. */

@@ -135,15 +135,22 @@ final class Changes implements AutoCloseable {
     private static BsonDocument whole(
             MongoChangeStreamCursor<RawBsonDocument> open, BsonDocument first) {
         var event = new BsonDocument();
-        event.putAll(first);
+        addFields(event, first);
         BsonDocument last = first;
         while (last.getDocument("splitEvent").getNumber("fragment").intValue()
                 < last.getDocument("splitEvent").getNumber("of").intValue()) {
             last = open.next();
-            event.putAll(last);
+            addFields(event, last);
         }
         event.remove("splitEvent");
         return event;
+    }
+
+    /** Unlike {@code putAll}, leaves nested documents as the bytes that the server sent. */
+    private static void addFields(BsonDocument event, BsonDocument fragment) {
+        for (String name : List.copyOf(fragment.keySet())) {
+            event.put(name, fragment.get(name));
+        }
     }
 
     private MongoChangeStreamCursor<RawBsonDocument> open() {

@@ -14,6 +14,8 @@ import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
+import org.bson.codecs.BsonDocumentCodec;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Converts change stream events to source records. */
@@ -30,11 +33,14 @@ final class EventMapper {
 
     private static final JsonWriterSettings CANONICAL =
             JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+    private static final JsonWriterSettings SIMPLIFIED = simplified();
+    private static final BsonDocumentCodec CODEC = new BsonDocumentCodec();
+    private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     private final Settings settings;
-    private final boolean relaxed;
     private final boolean documentOnly;
-    private final JsonWriterSettings json;
+    private final Function<BsonDocument, String> json;
+    private final boolean relaxed;
 
     EventMapper(Settings settings) {
         this.settings = settings;
@@ -42,9 +48,9 @@ final class EventMapper {
         this.documentOnly = settings.flag(SourceSettings.DOCUMENT_ONLY);
         this.json =
                 switch (settings.text(SourceSettings.FORMAT)) {
-                    case "extended" -> CANONICAL;
-                    case "simplified" -> simplified();
-                    default -> JsonWriterSettings.builder().outputMode(JsonMode.RELAXED).build();
+                    case "extended" -> it -> it.toJson(CANONICAL);
+                    case "simplified" -> it -> it.toJson(SIMPLIFIED);
+                    default -> RelaxedJson::of;
                 };
     }
 
@@ -65,8 +71,15 @@ final class EventMapper {
                 .build();
     }
 
+    /**
+     * The record for an event.
+     *
+     * @param fault the reason to reject the record, or null if it is exact
+     */
+    record Mapped(SourceRecord record, @Nullable String fault) {}
+
     /** Returns the record for an event, or null if the event is skipped. */
-    @Nullable SourceRecord record(BsonDocument event, SourcePosition position) {
+    @Nullable Mapped map(BsonDocument event, SourcePosition position) {
         BsonDocument content = null;
         if (!documentOnly) {
             content = event;
@@ -77,13 +90,36 @@ final class EventMapper {
         }
         byte[] value = null;
         List<Header> headers = List.of();
+        boolean exact = true;
         if (content != null) {
             var types = new DocumentTypes(content, documentOnly ? removedFields(event) : List.of());
             headers = types.headers();
-            value = content.toJson(relaxed && !types.complete() ? CANONICAL : json).getBytes(UTF_8);
+            String text =
+                    relaxed && !types.complete() ? content.toJson(CANONICAL) : json.apply(content);
+            exact = text.indexOf(REPLACEMENT_CHARACTER) < 0 || decodesExactly(content);
+            value = text.getBytes(UTF_8);
         }
-        return new SourceRecord(
+        var record = new SourceRecord(
                 topic(event), -1, timestamp(event), key(event), value, headers, position);
+        return new Mapped(
+                record,
+                exact
+                        ? null
+                        : "the document "
+                                + event.get("documentKey")
+                                + " of "
+                                + event.get("ns")
+                                + " has text that is not valid UTF-8");
+    }
+
+    /** MongoDB stores invalid UTF-8, and the driver decodes it as the replacement character. */
+    private static boolean decodesExactly(BsonValue value) {
+        if (value instanceof RawBsonDocument raw) {
+            var encodedAgain = new RawBsonDocument(raw.decode(CODEC), CODEC);
+            return raw.getByteBuffer().asNIO().equals(encodedAgain.getByteBuffer().asNIO());
+        }
+        return !(value instanceof BsonDocument document)
+                || document.values().stream().allMatch(EventMapper::decodesExactly);
     }
 
     private static List<String> removedFields(BsonDocument event) {
@@ -112,7 +148,7 @@ final class EventMapper {
      */
     private byte @Nullable [] key(BsonDocument event) {
         BsonValue id = event.get("documentKey") instanceof BsonDocument key ? key.get("_id") : null;
-        return id == null ? null : new BsonDocument("_id", id).toJson(json).getBytes(UTF_8);
+        return id == null ? null : json.apply(new BsonDocument("_id", id)).getBytes(UTF_8);
     }
 
     private static long timestamp(BsonDocument event) {

@@ -40,6 +40,7 @@ final class MongoSourceTask implements SourceTask {
     private final TaskContext context;
     private final Settings settings;
     private final EventMapper mapper;
+    private final List<Skipped> skipped = new ArrayList<>();
     private @Nullable MongoClient client;
     private @Nullable ClientSession session;
     private @Nullable Copy copy;
@@ -49,6 +50,9 @@ final class MongoSourceTask implements SourceTask {
     private @Nullable BsonDocument lastReportedToken;
 
     private long toldAt;
+
+    /** The rejection that the next poll throws, after the records before it are committed. */
+    private @Nullable RefusedException rejection;
 
     MongoSourceTask(TaskContext context) {
         this.context = context;
@@ -88,10 +92,13 @@ final class MongoSourceTask implements SourceTask {
         if (stream == null) {
             throw new IllegalStateException("poll before start");
         }
+        if (rejection != null) {
+            throw rejection;
+        }
         try {
             List<SourceRecord> records = new ArrayList<>();
             int bytes = 0;
-            while (records.size() < MAX_RECORDS && bytes < MAX_BYTES) {
+            while (records.size() + skipped.size() < MAX_RECORDS && bytes < MAX_BYTES) {
                 BsonDocument copied = copy == null ? null : copy.next();
                 if (copy != null && copied == null) {
                     endCopy();
@@ -103,16 +110,32 @@ final class MongoSourceTask implements SourceTask {
                 if (event == null) {
                     break;
                 }
-                SourceRecord record = mapper.record(event, position(stream, copied));
-                if (record != null) {
+                EventMapper.Mapped mapped = mapper.map(event, position(stream, copied));
+                if (mapped == null) {
+                    continue;
+                }
+                SourceRecord record = mapped.record();
+                bytes += record.value() == null ? 0 : record.value().length;
+                if (mapped.fault() == null) {
                     records.add(record);
-                    bytes += record.value() == null ? 0 : record.value().length;
+                } else if (settings.text("errors.tolerance").equals("all")) {
+                    skipped.add(new Skipped(record, false, mapped.fault()));
+                } else {
+                    rejection = new RefusedException(Reason.INVALID_REQUEST, mapped.fault());
+                    break;
                 }
             }
             return records;
         } catch (MongoException e) {
             throw translated(e);
         }
+    }
+
+    @Override
+    public List<Skipped> skipped() {
+        List<Skipped> taken = List.copyOf(skipped);
+        skipped.clear();
+        return taken;
     }
 
     private static SourcePosition position(Changes stream, @Nullable BsonDocument copied) {
@@ -131,6 +154,7 @@ final class MongoSourceTask implements SourceTask {
         BsonDocument token = changes == null || copy != null ? null : changes.token();
         long now = context.plugin().clock().nanoTime();
         if (token == null
+                || rejection != null
                 || token.equals(lastReportedToken)
                 || lastReportedToken != null && now - toldAt < IDLE_NANOS) {
             return List.of();
@@ -179,6 +203,8 @@ final class MongoSourceTask implements SourceTask {
             client = null;
         }
         lastReportedToken = null;
+        rejection = null;
+        skipped.clear();
     }
 
     @Override

@@ -5,6 +5,7 @@ package io.mortise.connector.mongodb.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.mapping.RecordMappingException;
@@ -67,6 +68,8 @@ class JsonToBsonTest {
                 "{\"a\":1                                 | not JSON",
                 "{\"a\":1} {\"b\":2}                      | more than one",
                 "{\"a\":1e99999999999}                    | out of range",
+                "{\"a\":[{\"b\":null,\"b\":2}]}          | name 'b' occurs twice",
+                "{\"a\":{\"$code\":\"f\",\"$scope\":{\"b\":1,\"b\":2}}} | Duplicate field 'b'",
                 "[1]                                      | not a JSON object",
                 "21.5                                     | not a JSON object",
                 "{\"a\":{\"$date\":\"soon\"}}            | not extended JSON",
@@ -86,6 +89,12 @@ class JsonToBsonTest {
     void aDateIsNotCutToMilliseconds() throws Exception {
         assertThat(date("123000").asDateTime().getValue()).isEqualTo(123);
         assertThatThrownBy(() -> date("123006")).hasMessageContaining("milliseconds");
+    }
+
+    @Test
+    void overlongUtf8IsRejected() {
+        assertThatThrownBy(() -> JsonToBson.read("\"\301\201\"".getBytes(ISO_8859_1)))
+                .hasMessageContaining("Invalid UTF-8");
     }
 
     @Test

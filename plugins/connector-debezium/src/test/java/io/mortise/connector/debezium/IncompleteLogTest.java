@@ -14,10 +14,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -173,6 +179,10 @@ class IncompleteLogTest {
         }
         pipelines.execute(
                 Store.MYSQL,
+                "SET binlog_format = STATEMENT",
+                "UPDATE uncaptured u JOIN forms f USING (id) SET f.j = '1' WHERE id = 2");
+        pipelines.execute(
+                Store.MYSQL,
                 "XA START 'x'",
                 "INSERT INTO forms VALUES (3, NULL)",
                 "XA END 'x'",
@@ -180,7 +190,96 @@ class IncompleteLogTest {
                 "XA ROLLBACK 'x'",
                 "INSERT INTO forms VALUES (4, NULL)");
         pipelines.broker.read(topic, 3);
-        assertReported("forms", 3, "PARTIAL_JSON", "binlog_format=ROW", "XA transaction");
+        assertReported(
+                "forms",
+                4,
+                "PARTIAL_JSON",
+                "a change of shop.forms",
+                "joins [shop.forms]",
+                "XA transaction");
+    }
+
+    @ParameterizedTest
+    @Tag("deep")
+    @EnumSource(names = {"MYSQL", "MARIADB"})
+    void deletionsFromAJoinAndLoadsAreReportedAsStatements(Store store, @TempDir Path folder)
+            throws Exception {
+        String table = "joined_" + store.name().toLowerCase(Locale.ROOT);
+        pipelines.execute(
+                store,
+                "CREATE TABLE " + table + " (id int PRIMARY KEY)",
+                "INSERT INTO " + table + " VALUES (1)",
+                "CREATE TABLE doomed AS SELECT 1 AS id");
+        capture(store, table);
+        pipelines.execute(
+                store,
+                "SET binlog_format = STATEMENT",
+                "DELETE t FROM doomed JOIN " + table + " t USING (id)");
+        assertReported(table, 1, "joins [shop." + table + "]");
+        // MySQL loads no files unless it is started with secure_file_priv.
+        if (store == Store.MARIADB) {
+            Path rows = Files.writeString(folder.resolve("rows"), "2\n");
+            pipelines.execute(
+                    store,
+                    "SET binlog_format = STATEMENT",
+                    "LOAD DATA INFILE '" + rows + "' INTO TABLE " + table);
+            assertReported(table, 2, "LOAD DATA");
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void theLostOffsetOfATimeIsReportedOnce() throws Exception {
+        postgres(
+                "CREATE TABLE offsets (id int PRIMARY KEY, a timetz, b timetz[], c time)",
+                "INSERT INTO offsets VALUES (1, '10:30+02', '{10:30+02}')");
+        String topic = capture(Store.POSTGRESQL, "offsets");
+        postgres("UPDATE offsets SET c = '01:00'");
+        assertThat(pipelines.broker.read(topic, 2).getLast().value())
+                .contains("\"a\":\"08:30:00Z\"", "\"b\":[\"10:30:00+02\"]");
+        assertReported("offsets", 1, "column a of public.offsets is a timetz");
+    }
+
+    @ParameterizedTest
+    @Tag("deep")
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    grid_numeric | numeric(4,2) | 1.5 | [1.50] | schemas.enable=true
+                    grid_enum | mood | good | ["good"] | schemas.enable=true
+                    grid_bytea | bytea | a | ["YQ=="] | schemas.enable=true
+                    grid_date | date | 1970-01-03 | [2] | time.precision.mode=connect
+                    """)
+    void aNestedArrayThatDebeziumConvertsStopsTheConnector(
+            String table, String type, String element, String json, String mode) throws Exception {
+        postgres(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, a " + type + "[] DEFAULT '{}')",
+                "INSERT INTO " + table + " VALUES (1, '{" + element + "}')");
+        String topic = capture(Store.POSTGRESQL, table, mode);
+        postgres("UPDATE " + table + " SET a = a", "UPDATE " + table + " SET a = NULL");
+        var records = pipelines.broker.read(topic, 3);
+        assertThat(records.get(0).value()).contains("\"a\":" + json);
+        assertThat(records.get(1).value()).contains("\"a\":" + json);
+        assertThat(records.get(2).value()).contains("\"a\":null");
+        postgres("UPDATE " + table + " SET a = '{{" + element + "}}'");
+        assertThat(pipelines.broker.awaitState(table, "FAILED").toString())
+                .contains(table + ".a", "several dimensions");
+    }
+
+    @Test
+    @Tag("deep")
+    void anArrayWithoutASchemaArrivesAsText() throws Exception {
+        postgres(
+                "CREATE TABLE spans (id int PRIMARY KEY, a interval[], b xml[])",
+                "INSERT INTO spans VALUES (1, '{{01:00:00}}', '{<a/>}')");
+        String topic = capture(Store.POSTGRESQL, "spans", "schemas.enable=true");
+        postgres("UPDATE spans SET a = a");
+        assertThat(pipelines.broker.read(topic, 2))
+                .allSatisfy(
+                        it ->
+                                assertThat(it.value())
+                                        .contains("\"a\":\"{{01:00:00}}\",\"b\":\"{<a/>}\""));
     }
 
     @Test
@@ -244,8 +343,8 @@ class IncompleteLogTest {
                 "INSERT INTO " + table + " (id, e, d, t) VALUES (3, 1, '2026-00-05', '0000-00-00')",
                 "DELETE FROM " + table + " WHERE id = 3");
         assertThat(pipelines.broker.read(topic, 5).get(3).value())
-                .contains("\"d\":null", "\"t\":null");
-        assertReported(table, 3, "emoji", "column d of", "column t of", "zero month or day");
+                .contains("\"d\":\"2026-00-05\"", "\"t\":\"0000-00-00T00:00:00.0\"");
+        assertReported(table, 1, "emoji");
     }
 
     @Test

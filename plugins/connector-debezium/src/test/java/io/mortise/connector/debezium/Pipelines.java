@@ -12,6 +12,7 @@ import io.mortise.connector.s3.MinioServer;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.connector.testing.ServerProcess;
+import io.mortise.connector.testing.TlsCheck;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -55,8 +57,10 @@ final class Pipelines implements AutoCloseable {
     private final Path folder = Files.createTempDirectory("mortise-pipelines");
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final Map<Store, String> urls = new EnumMap<>(Store.class);
+    private final Map<Store, MySqlServer> mysqlServers = new EnumMap<>(Store.class);
     private final List<String> connectors = new ArrayList<>();
     final ConnectorBroker broker;
+    private @Nullable PostgresServer postgres;
     private @Nullable MongoReplicaSet mongo;
     private @Nullable MinioServer minio;
     private int serverId = 100;
@@ -100,6 +104,7 @@ final class Pipelines implements AutoCloseable {
 
     private String startPostgres() throws Exception {
         var server = new PostgresServer();
+        postgres = server;
         started.push(server);
         server.execute("ALTER SYSTEM SET wal_level = logical");
         server.execute("ALTER SYSTEM SET max_replication_slots = 50");
@@ -120,6 +125,7 @@ final class Pipelines implements AutoCloseable {
 
     private String startMySql(Store store) throws Exception {
         MySqlServer server = store == Store.MYSQL ? MySqlServer.mysql() : MySqlServer.mariadb();
+        mysqlServers.put(store, server);
         started.push(server);
         try (Connection connection = DriverManager.getConnection(server.url(""), "root", "");
                 Statement statement = connection.createStatement()) {
@@ -143,6 +149,27 @@ final class Pipelines implements AutoCloseable {
         statement.execute(
                 "INSERT INTO mysql.time_zone_transition VALUES (1, 1774746000, 1), (1, 1792890000,"
                         + " 0)");
+    }
+
+    /** Restarts a running server so that it requires TLS. Not for a shared instance. */
+    void requireTls(Store store, TlsCheck tls) throws Exception {
+        if (store != Store.POSTGRESQL) {
+            Objects.requireNonNull(mysqlServers.get(store))
+                    .requireTls(tls.certificate(), tls.key());
+            urls.put(
+                    store,
+                    url(store) + "?sslMode=" + (store == Store.MYSQL ? "REQUIRED" : "trust"));
+            return;
+        }
+        PostgresServer server = Objects.requireNonNull(postgres);
+        Path data = Path.of(server.rows("SHOW data_directory").getFirst());
+        Files.setOwner(
+                Files.copy(tls.certificate(), data.resolve("server.crt")), Files.getOwner(data));
+        Files.setOwner(Files.copy(tls.key(), data.resolve("server.key")), Files.getOwner(data));
+        Files.writeString(data.resolve("pg_hba.conf"), "hostssl all all 127.0.0.1/32 trust\n");
+        server.execute("ALTER SYSTEM SET ssl = on");
+        server.stop();
+        server.start();
     }
 
     private static String user(Store store) {

@@ -26,15 +26,28 @@ public final class Failures {
     private static final List<Known> KNOWN =
             List.of(
                     new Known(
+                            "PKIX path|trust anchors|Self signed certificate",
+                            true,
+                            "the server's certificate is not trusted: put its CA into"
+                                    + " database.sslrootcert for PostgreSQL, otherwise into the"
+                                    + " trust store"),
+                    new Known(
+                            "could not be verified by hostnameverifier|identity verification"
+                                    + " failed|SSL hostname verification failed|identity was not"
+                                    + " confirmed",
+                            true,
+                            "the server's certificate is for another name than database.hostname"),
+                    new Known(
                             "Packet for query is too large",
                             true,
                             "the server at this address may not be MySQL"),
                     new Known(
                             "Failed to properly convert data value for .* of type _",
                             false,
-                            "an array with several dimensions, or a large one that an update left"
-                                + " unchanged, needs schemas.enable=false; or leave the column out"
-                                + " with column.exclude.list"),
+                            "an array with several dimensions, an element that its schema cannot"
+                                + " hold, or a large array that an update left unchanged, needs"
+                                + " schemas.enable=false and the default handling modes; or leave"
+                                + " the column out with column.exclude.list"),
                     new Known(
                             "(?s)DDL statement couldn't be parsed.*\\sinet[46]\\b",
                             false,

@@ -48,6 +48,11 @@ public record ColumnModes(
         return Objects.toString(settings.get(name), byDefault).equalsIgnoreCase(byDefault);
     }
 
+    /** Returns true if the settings for Debezium select {@link ExactSnapshotQuery}. */
+    public static boolean hasExactQuery(Map<String, String> settings) {
+        return PREFIX.equals(settings.get("snapshot.query.mode.custom.name"));
+    }
+
     /** Adds the extensions of this package to the settings for Debezium. */
     public static void install(Map<String, String> settings, boolean postgres) {
         for (String name : NAMES) {

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 
 /**
  * Decodes the values in the rows of a binary log that Debezium would change: {@code latin1} text,
- * labels with escapes, times inside JSON, and dates in the year 0. A converter cannot do this,
+ * labels with escapes, times inside JSON, and dates with a zero part. A converter cannot do this,
  * because it sees neither a column's labels nor the original bytes. Runs on the thread of the log's
  * client, ahead of Debezium's listener.
  */
@@ -79,7 +79,7 @@ public final class ExactRows implements BinaryLogClient.EventListener {
         EventData data = event.getData();
         switch (data instanceof EventDataWrapper wrapper ? wrapper.getInternal() : data) {
             // The server begins each connection with this event.
-            case RotateEventData _ when modes.isoTimes() -> ZeroDates.install(client);
+            case RotateEventData _ -> ZeroDates.install(client);
             case TableMapEventData map -> {
                 var id = new TableId(map.getDatabase(), null, map.getTable());
                 tables.compute(
@@ -118,14 +118,14 @@ public final class ExactRows implements BinaryLogClient.EventListener {
                         && TEXT.contains(column.jdbcType())) {
                     row[i] = decode(bytes);
                 }
-            } else if (row[i] instanceof ZeroDates.Incomplete) {
+            } else if (row[i] instanceof InvalidDate && !modes.isoTimes()) {
                 row[i] = null;
                 reportOnce(
                         table,
                         column,
-                        "has a date with a zero month or day, which is published as null, or as"
-                                + " the zero date if the column is NOT NULL; polling with"
-                                + " connector-jdbc keeps such dates");
+                        "has a date with a zero month or day, or another invalid date, which is"
+                                + " published as null, or as a default if the column is NOT NULL;"
+                                + " time.precision.mode=isostring keeps such dates");
             } else if (row[i] instanceof Number number && hasLabels(column)) {
                 row[i] = labels(table, column, number.longValue());
             }

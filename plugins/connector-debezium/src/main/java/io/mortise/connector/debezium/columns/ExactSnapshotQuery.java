@@ -85,12 +85,17 @@ public final class ExactSnapshotQuery implements SnapshotQuery, BeanRegistryAwar
         }
         if (modes.isoTimes() && column.typeName().equalsIgnoreCase("TIMESTAMP")) {
             // In the session's zone, the hour before the clocks go back reads like the next one.
-            return "NULLIF(UNIX_TIMESTAMP(" + quoted + "), 0)";
+            // MariaDB returns NULL for the zero timestamp, and MySQL returns 0.
+            return "IF(%1$s IS NULL, NULL, COALESCE(UNIX_TIMESTAMP(%1$s), 0))".formatted(quoted);
+        }
+        if (modes.isoTimes() && column.typeName().equalsIgnoreCase("DATE")) {
+            // Debezium passes text through that does not look like a date.
+            return "IF(%2$s, CONCAT(%1$s, 'T'), %1$s)".formatted(quoted, invalidDays(quoted));
         }
         if (modes.isoTimes() && column.typeName().equalsIgnoreCase("DATETIME")) {
             // Debezium would move the times that the Gregorian reform or the broker's zone skips,
             // and those of the year 0, but passes ISO 8601 text through.
-            String moved = movedDays(quoted);
+            String moved = movedDays(quoted) + " OR " + invalidDays(quoted);
             if (!skippedHours.isEmpty()) {
                 moved +=
                         " OR DATE_FORMAT(%s, '%%Y-%%m-%%dT%%H:00') IN (%s)"
@@ -105,9 +110,12 @@ public final class ExactSnapshotQuery implements SnapshotQuery, BeanRegistryAwar
 
     /** Returns a condition for the days that the Gregorian reform skips, and for the year 0. */
     private static String movedDays(String quoted) {
-        return ("(%1$s >= '1582-10-05' AND %1$s < '1582-10-15')"
-                        + " OR (YEAR(%1$s) = 0 AND MONTH(%1$s) > 0 AND DAY(%1$s) > 0)")
-                .formatted(quoted);
+        return "(%1$s >= '1582-10-05' AND %1$s < '1582-10-15') OR YEAR(%1$s) = 0".formatted(quoted);
+    }
+
+    /** Returns a condition for a zero month or day, and for a day after the end of its month. */
+    private static String invalidDays(String quoted) {
+        return "(DAY(%1$s) BETWEEN 1 AND DAY(LAST_DAY(%1$s))) IS NOT TRUE".formatted(quoted);
     }
 
     /**

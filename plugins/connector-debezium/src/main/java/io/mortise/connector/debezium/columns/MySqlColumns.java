@@ -21,12 +21,14 @@ import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.Year;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -38,8 +40,6 @@ import java.util.function.Function;
 
 /** Converts the columns of MySQL and MariaDB whose values Debezium would change. */
 public final class MySqlColumns implements CustomConverter<SchemaBuilder, RelationalColumn> {
-    private static final String ZERO_DATE = "0000-00-00";
-    private static final String ZERO_TIMESTAMP = "0000-00-00T00:00:00";
     private static final int UNSIGNED_LONG_DIGITS = 20;
 
     /** The binary log stores a year as an offset from this one, and the year 0 as offset 0. */
@@ -61,15 +61,18 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
                 case "DATE" ->
                         registration.register(
                                 IsoDate.builder(),
-                                converter(column, ZERO_DATE, it -> IsoDate.toIsoString(it, null)));
+                                converter(column, InvalidDate.ZERO.text(), MySqlColumns::date));
                 case "DATETIME" ->
                         registration.register(
                                 IsoTimestamp.builder(),
-                                converter(column, ZERO_TIMESTAMP, MySqlColumns::datetime));
+                                converter(column, zeroDatetime(column), MySqlColumns::datetime));
                 case "TIMESTAMP" ->
                         registration.register(
                                 ZonedTimestamp.builder(),
-                                converter(column, ZERO_TIMESTAMP, it -> timestamp(it, column)));
+                                converter(
+                                        column,
+                                        zeroDatetime(column) + "Z",
+                                        it -> timestamp(it, column)));
                 case "TIME" ->
                         registration.register(
                                 ColumnSchemas.typed(IsoTime.builder(), Kind.DURATION),
@@ -105,8 +108,9 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
     }
 
     /**
-     * Debezium reads a zero date as null, so null in a NOT NULL column means {@code zero}. A string
-     * that ends with Z is a default value that Debezium has already converted.
+     * Debezium's own snapshot queries read a zero date as null, so null in a NOT NULL column means
+     * {@code zero}. A string that ends with Z is a default value that Debezium has already
+     * converted.
      */
     private static Converter converter(
             RelationalColumn column, String zero, Function<Object, String> convert) {
@@ -115,18 +119,40 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
                 switch (value) {
                     case null -> absent;
                     case String converted when converted.endsWith("Z") -> converted;
+                    case InvalidDate invalid -> invalid.text();
                     default -> convert.apply(value);
                 };
     }
 
+    private static String zeroDatetime(RelationalColumn column) {
+        return InvalidDate.ZERO.atTime(LocalTime.MIDNIGHT, column.length().orElse(0)).text();
+    }
+
+    /** A string comes from {@link ExactSnapshotQuery}, and is kept if it is not a valid date. */
+    private static String date(Object value) {
+        if (!(value instanceof String selected)) {
+            return IsoDate.toIsoString(value, null);
+        }
+        String text = selected.replace("T", "");
+        try {
+            return date(LocalDate.parse(text));
+        } catch (DateTimeParseException _) {
+            return text;
+        }
+    }
+
+    /** A string comes from {@link ExactSnapshotQuery}, and is kept if it is not a valid date. */
     private static String datetime(Object value) {
-        Object time =
-                switch (value) {
-                    case Timestamp stamp -> stamp.toLocalDateTime();
-                    case String text -> LocalDateTime.parse(text.replace(' ', 'T'));
-                    default -> value;
-                };
-        return IsoTimestamp.toIsoString(time, null);
+        if (!(value instanceof String selected)) {
+            return IsoTimestamp.toIsoString(
+                    value instanceof Timestamp stamp ? stamp.toLocalDateTime() : value, null);
+        }
+        String text = selected.replace(' ', 'T');
+        try {
+            return datetime(LocalDateTime.parse(text));
+        } catch (DateTimeParseException _) {
+            return text;
+        }
     }
 
     /** A number is the seconds since 1970, as {@link ExactSnapshotQuery} selects them. */
@@ -136,7 +162,7 @@ public final class MySqlColumns implements CustomConverter<SchemaBuilder, Relati
             return timestamp(Instant.ofEpochSecond(0, nanos).atZone(ZoneOffset.UTC), column);
         }
         return value instanceof ZonedDateTime time && time.toInstant().equals(Instant.EPOCH)
-                ? ZERO_TIMESTAMP
+                ? zeroDatetime(column) + "Z"
                 : ZonedTimestamp.toIsoString(
                         value, ZoneOffset.UTC, null, column.length().orElse(-1));
     }

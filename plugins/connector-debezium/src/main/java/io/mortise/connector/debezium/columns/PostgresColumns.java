@@ -6,6 +6,7 @@ import io.debezium.connector.postgresql.PgOid;
 import io.debezium.connector.postgresql.PostgresValueConverter;
 import io.debezium.connector.postgresql.UnchangedToastedReplicationMessageColumn;
 import io.debezium.data.SpecialValueDecimal;
+import io.debezium.relational.ValueConverterProvider;
 import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
 import io.debezium.time.IsoDate;
@@ -25,9 +26,11 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Converts the columns of PostgreSQL whose values Debezium would change or leave out. */
 public final class PostgresColumns implements CustomConverter<SchemaBuilder, RelationalColumn> {
@@ -59,6 +62,7 @@ public final class PostgresColumns implements CustomConverter<SchemaBuilder, Rel
                     PostgresValueConverter.NEGATIVE_INFINITY_OFFSET_DATE_TIME);
 
     private ColumnModes modes = ColumnModes.of(Map.of());
+    private @Nullable Supplier<ValueConverterProvider> debezium;
 
     /**
      * A conversion. Debezium writes {@code zero} for the NOT NULL columns that the log omits from a
@@ -69,6 +73,7 @@ public final class PostgresColumns implements CustomConverter<SchemaBuilder, Rel
     @Override
     public void configure(Properties settings) {
         modes = ColumnModes.of(settings);
+        debezium = ValueConverters.of(settings);
     }
 
     @Override
@@ -76,20 +81,33 @@ public final class PostgresColumns implements CustomConverter<SchemaBuilder, Rel
             RelationalColumn column, ConverterRegistration<SchemaBuilder> registration) {
         Mapping mapping = column.jdbcType() == Types.ARRAY ? array(column) : scalar(column);
         if (mapping != null) {
-            registration.register(
-                    mapping.schema,
-                    value -> {
-                        if (value == null) {
-                            return column.isOptional() ? null : mapping.zero;
-                        }
-                        return UnchangedToastedReplicationMessageColumn.isUnchangedToastedValue(
-                                        value)
-                                ? modes.placeholder()
-                                : mapping.convert.apply(value);
-                    });
-        } else if (!modes.literals()) {
-            SchemaArrays.register(column, modes.placeholder(), registration);
+            register(column, mapping, registration);
+        } else if (column.jdbcType() == Types.ARRAY) {
+            ValueConverterProvider converters = Objects.requireNonNull(debezium).get();
+            if (!SchemaArrays.register(column, modes.placeholder(), converters, registration)
+                    && modes.unknownAsText()) {
+                register(
+                        column,
+                        new Mapping(SchemaBuilder.string(), "{}", Object::toString),
+                        registration);
+            }
         }
+    }
+
+    private void register(
+            RelationalColumn column,
+            Mapping mapping,
+            ConverterRegistration<SchemaBuilder> registration) {
+        registration.register(
+                mapping.schema,
+                value -> {
+                    if (value == null) {
+                        return column.isOptional() ? null : mapping.zero;
+                    }
+                    return UnchangedToastedReplicationMessageColumn.isUnchangedToastedValue(value)
+                            ? modes.placeholder()
+                            : mapping.convert.apply(value);
+                });
     }
 
     private @Nullable Mapping scalar(RelationalColumn column) {

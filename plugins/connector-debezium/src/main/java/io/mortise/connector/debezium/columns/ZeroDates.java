@@ -6,6 +6,7 @@ import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.event.EventType;
 import com.github.shyiko.mysql.binlog.event.TableMapEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.AbstractRowsEventDataDeserializer;
+import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 
@@ -14,31 +15,23 @@ import io.debezium.connector.binlog.event.RowDeserializers.DeleteRowsDeserialize
 import io.debezium.connector.binlog.event.RowDeserializers.UpdateRowsDeserializer;
 import io.debezium.connector.binlog.event.RowDeserializers.WriteRowsDeserializer;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.Serializable;
 import java.lang.reflect.Field;
+import java.time.DateTimeException;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Reads binary log dates that have a zero part, which Debezium cannot distinguish from NULL. A date
- * in the year 0 keeps its value, and one with a zero month or day becomes {@link Incomplete}.
+ * Reads the dates of a binary log. Debezium would read those with a zero part as NULL. A date in
+ * the year 0 keeps its value, and one that the calendar lacks becomes an {@link InvalidDate}.
  */
 final class ZeroDates {
-    private static final int DATE_BYTES = 3;
-    private static final int DATETIME_BYTES = 5;
-
-    /** Stands for a date with a zero month or day until {@link ExactRows} has reported it. */
-    enum Incomplete {
-        DATE
-    }
-
-    private interface Reader {
-        @Nullable Serializable read(ByteArrayInputStream in) throws IOException;
-    }
+    private static final Set<ColumnType> DATES =
+            Set.of(ColumnType.DATE, ColumnType.DATETIME, ColumnType.DATETIME_V2);
 
     private ZeroDates() {}
 
@@ -62,6 +55,17 @@ final class ZeroDates {
                                 WriteRowsDeserializer.class,
                                 "eventProcessingFailureHandlingMode",
                                 original);
+        setRowDeserializers(events, tables, mode);
+        events.setEventDataDeserializer(
+                EventType.TRANSACTION_PAYLOAD,
+                new CompressedTransactions(
+                        (inner, innerTables) -> setRowDeserializers(inner, innerTables, mode)));
+    }
+
+    private static void setRowDeserializers(
+            EventDeserializer events,
+            Map<Long, TableMapEventData> tables,
+            EventProcessingFailureHandlingMode mode) {
         events.setEventDataDeserializer(EventType.WRITE_ROWS, new Writes(tables, mode));
         events.setEventDataDeserializer(EventType.UPDATE_ROWS, new Updates(tables, mode));
         events.setEventDataDeserializer(EventType.DELETE_ROWS, new Deletes(tables, mode));
@@ -86,43 +90,70 @@ final class ZeroDates {
         }
     }
 
-    /** A date is little-endian, with 5 bits of day, 4 of month, and then the year. */
-    private static @Nullable Serializable date(byte[] bytes, Reader debezium) throws IOException {
-        int day = bytes[0] & 0x1f;
-        int month = ((bytes[1] & 1) << 3) | ((bytes[0] & 0xff) >> 5);
-        if (day == 0 || month == 0) {
-            return Incomplete.DATE;
+    private static Serializable read(ColumnType type, int digits, ByteArrayInputStream in)
+            throws IOException {
+        return switch (type) {
+            case DATE -> date(in.readInteger(3));
+            case DATETIME -> decimalDatetime(in.readLong(8));
+            default -> packedDatetime(digits, in);
+        };
+    }
+
+    /** From the lowest bit, a date has 5 bits of day, 4 of month, and then the year. */
+    private static Serializable date(int bits) {
+        return date(bits >> 9, (bits >> 5) & 0xf, bits & 0x1f);
+    }
+
+    private static Serializable date(int year, int month, int day) {
+        try {
+            return LocalDate.of(year, month, day);
+        } catch (DateTimeException _) {
+            return new InvalidDate(String.format(Locale.ROOT, "%04d-%02d-%02d", year, month, day));
         }
-        Serializable date = debezium.read(new ByteArrayInputStream(bytes));
-        if (date != null) {
-            return date;
-        }
-        bytes[1] |= 4 << 1; // Debezium reads the same day in the year 4.
-        return debezium.read(new ByteArrayInputStream(bytes)) instanceof LocalDate later
-                ? later.minusYears(4)
-                : null;
+    }
+
+    /** The format of tables from before MySQL 5.6 is the decimal number YYYYMMDDhhmmss. */
+    private static Serializable decimalDatetime(long number) {
+        int date = (int) (number / 1_000_000);
+        int time = (int) (number % 1_000_000);
+        return datetime(
+                date(date / 10_000, date / 100 % 100, date % 100),
+                LocalTime.of(time / 10_000, time / 100 % 100, time % 100),
+                0);
     }
 
     /**
-     * A datetime is big-endian, with a sign, 17 bits of 13 * year + month, 5 of day, and the time.
+     * From the highest bit, a datetime has a sign, 17 bits of 13 * year + month, 5 of day, 5 of
+     * hour, 6 of minute and 6 of second. One byte follows for every two digits of the fraction.
      */
-    private static @Nullable Serializable datetime(
-            int digits, ByteArrayInputStream in, Reader debezium) throws IOException {
-        byte[] bytes = in.read(DATETIME_BYTES + (digits + 1) / 2);
-        int head = ((bytes[0] & 0x7f) << 16) | ((bytes[1] & 0xff) << 8) | (bytes[2] & 0xff);
-        int months = head >> 6;
-        if (months % 13 == 0 || ((head >> 1) & 0x1f) == 0) {
-            return Incomplete.DATE;
+    private static Serializable packedDatetime(int digits, ByteArrayInputStream in)
+            throws IOException {
+        long bits = bigEndian(in, 5);
+        int months = (int) (bits >> 22) & 0x1ffff;
+        int rest = (int) bits;
+        int fractionBytes = (digits + 1) / 2;
+        int micros = (int) bigEndian(in, fractionBytes);
+        for (int i = fractionBytes; i < 3; i++) {
+            micros *= 100;
         }
-        if (months >= 13) {
-            return debezium.read(new ByteArrayInputStream(bytes));
+        return datetime(
+                date(months / 13, months % 13, (rest >> 17) & 0x1f),
+                LocalTime.of((rest >> 12) & 0x1f, (rest >> 6) & 0x3f, rest & 0x3f, micros * 1000),
+                digits);
+    }
+
+    private static long bigEndian(ByteArrayInputStream in, int length) throws IOException {
+        long value = 0;
+        for (int i = 0; i < length; i++) {
+            value = (value << Byte.SIZE) | in.read();
         }
-        head += (4 * 13) << 6; // Debezium reads the same day in the year 4.
-        bytes[1] = (byte) (head >> 8);
-        bytes[2] = (byte) head;
-        return debezium.read(new ByteArrayInputStream(bytes)) instanceof LocalDateTime later
-                ? later.minusYears(4)
-                : null;
+        return value;
+    }
+
+    private static Serializable datetime(Serializable date, LocalTime time, int digits) {
+        return date instanceof InvalidDate invalid
+                ? invalid.atTime(time, digits)
+                : ((LocalDate) date).atTime(time);
     }
 
     private static final class Writes extends WriteRowsDeserializer {
@@ -131,15 +162,11 @@ final class ZeroDates {
         }
 
         @Override
-        protected @Nullable Serializable deserializeDate(ByteArrayInputStream in)
-                throws IOException {
-            return date(in.read(DATE_BYTES), super::deserializeDate);
-        }
-
-        @Override
-        protected @Nullable Serializable deserializeDatetimeV2(int digits, ByteArrayInputStream in)
-                throws IOException {
-            return datetime(digits, in, bytes -> super.deserializeDatetimeV2(digits, bytes));
+        protected Serializable deserializeCell(
+                ColumnType type, int meta, int length, ByteArrayInputStream in) throws IOException {
+            return DATES.contains(type)
+                    ? read(type, meta, in)
+                    : super.deserializeCell(type, meta, length, in);
         }
     }
 
@@ -149,15 +176,11 @@ final class ZeroDates {
         }
 
         @Override
-        protected @Nullable Serializable deserializeDate(ByteArrayInputStream in)
-                throws IOException {
-            return date(in.read(DATE_BYTES), super::deserializeDate);
-        }
-
-        @Override
-        protected @Nullable Serializable deserializeDatetimeV2(int digits, ByteArrayInputStream in)
-                throws IOException {
-            return datetime(digits, in, bytes -> super.deserializeDatetimeV2(digits, bytes));
+        protected Serializable deserializeCell(
+                ColumnType type, int meta, int length, ByteArrayInputStream in) throws IOException {
+            return DATES.contains(type)
+                    ? read(type, meta, in)
+                    : super.deserializeCell(type, meta, length, in);
         }
     }
 
@@ -167,15 +190,11 @@ final class ZeroDates {
         }
 
         @Override
-        protected @Nullable Serializable deserializeDate(ByteArrayInputStream in)
-                throws IOException {
-            return date(in.read(DATE_BYTES), super::deserializeDate);
-        }
-
-        @Override
-        protected @Nullable Serializable deserializeDatetimeV2(int digits, ByteArrayInputStream in)
-                throws IOException {
-            return datetime(digits, in, bytes -> super.deserializeDatetimeV2(digits, bytes));
+        protected Serializable deserializeCell(
+                ColumnType type, int meta, int length, ByteArrayInputStream in) throws IOException {
+            return DATES.contains(type)
+                    ? read(type, meta, in)
+                    : super.deserializeCell(type, meta, length, in);
         }
     }
 }

@@ -260,6 +260,11 @@ public final class SourceSettings {
             // Debezium's 10240 rows exceed that limit already if each has some tens of kilobytes.
             all.putIfAbsent("snapshot.fetch.size", "1000");
         }
+        if (database == Database.MYSQL) {
+            // A fetch size selects the binary protocol, in which Debezium misreads times. Without
+            // one, the driver streams the rows one by one, which stays within any fetch size.
+            all.remove("snapshot.fetch.size");
+        }
         if (database.needsSchemaHistory()) {
             all.put("schema.history.internal", JournalSchemaHistory.class.getName());
         }

@@ -26,8 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Finds the changes in the binary log of MySQL or MariaDB that Debezium ignores, so that the task
@@ -40,19 +38,6 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
 
     private static final Set<String> SYSTEM_DATABASES =
             Set.of("mysql", "sys", "performance_schema", "information_schema");
-
-    private static final String NAME = "(`[^`]+`|[\\w$]+)";
-
-    /** The start of a statement that changes rows, up to the first table that it names. */
-    private static final Pattern CHANGE =
-            Pattern.compile(
-                    "(?:\\s|/\\*.*?\\*/)*+(?:insert|replace|update|delete)\\s+"
-                        + "(?:(?:low_priority|high_priority|delayed|quick|ignore|into|from)\\s+)*+"
-                        + "(?:"
-                            + NAME
-                            + "\\.)?"
-                            + NAME,
-                    Pattern.CASE_INSENSITIVE | Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS);
 
     /** Exists since MySQL 9.6, which logs the effects of foreign keys unless it is on. */
     private static final String NATIVE_FOREIGN_KEYS =
@@ -142,6 +127,10 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
     private void checkRows(EventType type) {
         if (type == EventType.XID) {
             tables.clear();
+        } else if (type == EventType.EXECUTE_LOAD_QUERY) {
+            report(
+                    "a LOAD DATA was logged as a statement; if it filled a captured table, those"
+                            + " rows are not captured: every session needs binlog_format=ROW");
         } else if (type == EventType.PARTIAL_UPDATE_ROWS_EVENT && !tables.isEmpty()) {
             report(
                     "an update of "
@@ -158,18 +147,16 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
     }
 
     private void checkStatement(QueryEventData query) {
-        Matcher change = CHANGE.matcher(query.getSql());
-        if (change.lookingAt()) {
-            String database = change.group(1) == null ? query.getDatabase() : change.group(1);
-            var table =
-                    new TableId(database.replace("`", ""), null, change.group(2).replace("`", ""));
-            if (captured.isIncluded(table)) {
-                report(
-                        "a change of "
-                                + table
-                                + " is not captured, because it was logged as a statement; every"
-                                + " session needs binlog_format=ROW");
-            }
+        Set<TableId> named = StatementTables.of(query.getSql(), query.getDatabase());
+        List<TableId> affected =
+                named.stream().filter(captured::isIncluded).limit(MAX_NAMED).toList();
+        if (!affected.isEmpty()) {
+            report(
+                    (named.size() == 1
+                                    ? "a change of " + affected.getFirst()
+                                    : "an update or deletion that joins " + affected)
+                            + " is not captured, because it was logged as a statement; every"
+                            + " session needs binlog_format=ROW");
         } else if (query.getSql().toUpperCase(Locale.ROOT).startsWith("XA ROLLBACK")) {
             report(
                     "a prepared XA transaction was rolled back; if it changed captured tables,"

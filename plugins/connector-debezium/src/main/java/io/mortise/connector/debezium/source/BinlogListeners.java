@@ -11,7 +11,6 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
 
-import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +31,7 @@ final class BinlogListeners {
     static void install(SourceTask task, BinlogGaps gaps, Map<String, String> settings)
             throws ReflectiveOperationException {
         Object factory = factory(task);
-        if (!(field(factory, "binaryLogClient") instanceof BinaryLogClient client)) {
+        if (!(Fields.read(factory, "binaryLogClient") instanceof BinaryLogClient client)) {
             throw new RetriableException("Debezium could not start; see the broker's log");
         }
         EventListener rows =
@@ -41,7 +40,7 @@ final class BinlogListeners {
                         .getConstructor(
                                 Object.class, BinaryLogClient.class, Map.class, Consumer.class)
                         .newInstance(
-                                field(factory, "schema"),
+                                Fields.read(factory, "schema"),
                                 client,
                                 settings,
                                 (Consumer<String>) gaps::report);
@@ -60,7 +59,8 @@ final class BinlogListeners {
 
     /** Lets {@code gaps} read the catalog, through a new connection with the task's settings. */
     static void checkCatalog(SourceTask task, BinlogGaps gaps) throws Exception {
-        Object connections = Objects.requireNonNull(field(factory(task), "connectionFactory"));
+        Object connections =
+                Objects.requireNonNull(Fields.read(factory(task), "connectionFactory"));
         try (var database = (AutoCloseable) call(connections, "newConnection")) {
             gaps.checkForeignKeys((Connection) call(database, "connection"));
         }
@@ -70,23 +70,7 @@ final class BinlogListeners {
         return owner.getClass().getMethod(method).invoke(owner);
     }
 
-    private static @Nullable Object factory(SourceTask task) throws ReflectiveOperationException {
-        return field(field(task, "coordinator"), "changeEventSourceFactory");
-    }
-
-    private static @Nullable Object field(@Nullable Object owner, String name)
-            throws ReflectiveOperationException {
-        if (owner == null) {
-            return null;
-        }
-        for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
-            for (Field field : type.getDeclaredFields()) {
-                if (field.getName().equals(name)) {
-                    field.setAccessible(true);
-                    return field.get(owner);
-                }
-            }
-        }
-        throw new NoSuchFieldException(name);
+    private static @Nullable Object factory(SourceTask task) {
+        return Fields.read(task, "coordinator", "changeEventSourceFactory");
     }
 }

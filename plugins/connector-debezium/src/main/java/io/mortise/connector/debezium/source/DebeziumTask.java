@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.debezium.source;
 
+import io.debezium.relational.ValueConverterProvider;
 import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.debezium.client.Drivers;
 import io.mortise.connector.debezium.client.Failures;
 import io.mortise.connector.debezium.client.JournalSchemaHistory;
 import io.mortise.connector.debezium.client.Journals;
+import io.mortise.connector.debezium.columns.ValueConverters;
 import io.mortise.connector.debezium.mapping.OffsetText;
 import io.mortise.connector.debezium.mapping.PostgresPositions;
 import io.mortise.connector.debezium.mapping.RecordMapping;
@@ -29,6 +31,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -49,6 +52,8 @@ final class DebeziumTask implements SourceTask {
 
     private @Nullable PostgresGaps postgresGaps;
     private @Nullable BinlogGaps binlogGaps;
+    private @Nullable InexactColumns inexactColumns;
+    private @Nullable ValueConverters valueConverters;
     private final List<Skipped> skipped = new ArrayList<>();
 
     private WholeChanges changes = new WholeChanges();
@@ -87,6 +92,7 @@ final class DebeziumTask implements SourceTask {
             journal = Journals.lend(context.journal("schema-history"));
             settings.put(JournalSchemaHistory.JOURNAL, journal);
         }
+        inexactColumns = new InexactColumns(database, settings, this::report);
         withLoader(
                 () -> {
                     if (database == Database.POSTGRESQL) {
@@ -100,6 +106,9 @@ final class DebeziumTask implements SourceTask {
                                     .asSubclass(org.apache.kafka.connect.source.SourceTask.class)
                                     .getDeclaredConstructor()
                                     .newInstance();
+                    if (database == Database.POSTGRESQL) {
+                        valueConverters = new ValueConverters(settings, () -> convertersOf(made));
+                    }
                     made.initialize(new Positions(settings));
                     task = made;
                     if (database == Database.MYSQL || database == Database.MARIADB) {
@@ -128,6 +137,13 @@ final class DebeziumTask implements SourceTask {
                 && !"always".equalsIgnoreCase(settings.get("snapshot.mode"))) {
             reportUncopiedRows(added);
         }
+    }
+
+    private static ValueConverterProvider convertersOf(Object postgresTask) {
+        return (ValueConverterProvider)
+                Objects.requireNonNull(
+                        Fields.read(
+                                postgresTask, "schema", "schemaBuilder", "valueConverterProvider"));
     }
 
     /** A failed check does not end a task that works, for example at the limit of connections. */
@@ -182,6 +198,7 @@ final class DebeziumTask implements SourceTask {
                 String partition = OffsetText.of(record.sourcePartition());
                 var position = new SourcePosition(partition, OffsetText.of(offset));
                 SourceRecord mapped = mapping.map(record, position);
+                Objects.requireNonNull(inexactColumns).check(record);
                 String rejection = rejection(record);
                 if (rejection != null) {
                     skipped.add(new Skipped(mapped, false, rejection));
@@ -259,6 +276,10 @@ final class DebeziumTask implements SourceTask {
                 Thread.currentThread().setContextClassLoader(before);
                 task = null;
             }
+        }
+        if (valueConverters != null) {
+            valueConverters.close();
+            valueConverters = null;
         }
         if (journal != null) {
             Journals.withdraw(journal);

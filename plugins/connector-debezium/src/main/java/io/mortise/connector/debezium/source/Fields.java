@@ -1,0 +1,40 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.debezium.source;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.reflect.Field;
+
+/** Reads private fields of Debezium's objects, where Debezium has no extension point. */
+final class Fields {
+    private Fields() {}
+
+    /** Follows a path of field names, and returns null if a value on the way is null. */
+    static @Nullable Object read(@Nullable Object owner, String... path) {
+        Object value = owner;
+        for (String name : path) {
+            if (value == null) {
+                return null;
+            }
+            try {
+                value = find(value.getClass(), name).get(value);
+            } catch (ReflectiveOperationException failure) {
+                throw new IllegalStateException("cannot read Debezium's field " + name, failure);
+            }
+        }
+        return value;
+    }
+
+    private static Field find(Class<?> owner, String name) throws NoSuchFieldException {
+        for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (field.getName().equals(name)) {
+                    field.setAccessible(true);
+                    return field;
+                }
+            }
+        }
+        throw new NoSuchFieldException(name);
+    }
+}

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.formats;
 
+import java.util.List;
 import static io.mortise.formats.FormatTesting.converter;
 import static io.mortise.formats.FormatTesting.fromJson;
 import static io.mortise.formats.FormatTesting.toJson;
@@ -60,5 +61,14 @@ class JsonSchemaFormatTest {
                                         Map.of("schema", "{\"$ref\": \"urn:example:elsewhere\"}")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("urn:example:elsewhere");
+    }
+
+    @Test
+    void anEmptyValueIsNotJson() {
+        RecordFormat.Converter permissive = converter("json-schema", Map.of("schema", "{}"));
+        for (String empty : List.of("", " \n")) {
+            assertThatThrownBy(() -> fromJson(permissive, empty)).hasMessageContaining("it is empty");
+            assertThatThrownBy(() -> toJson(permissive, empty.getBytes(UTF_8))).hasMessageContaining("it is empty");
+        }
     }
 }

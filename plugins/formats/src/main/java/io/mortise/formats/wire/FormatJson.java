@@ -42,15 +42,16 @@ public final class FormatJson {
     }
 
     /**
-     * Parses one JSON value. Empty input yields a missing node.
+     * Parses one JSON value.
      *
-     * @throws IllegalArgumentException if the bytes are not valid JSON
+     * @throws IllegalArgumentException if the bytes are empty or not valid JSON
      */
     public static JsonNode read(byte[] bytes) {
         try (JsonParser parser =
                 new SignedZeroParser(StrictUtf8.parser(MAPPER.getFactory(), bytes))) {
             JsonNode value = MAPPER.readTree(parser);
-            return value == null ? NODES.missingNode() : value;
+            if (value == null) { throw new IllegalArgumentException("the value is not valid JSON: it is empty"); }
+return value;
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("the value is not valid JSON: " + words(e), e);
         } catch (IOException e) {

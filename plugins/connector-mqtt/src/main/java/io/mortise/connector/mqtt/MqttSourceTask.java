@@ -227,7 +227,7 @@ final class MqttSourceTask implements SourceTask {
 
         @Override
         public void disconnected(MqttDisconnectResponse response) {
-            lost = response.getException() == null ? "disconnected" : response.toString();
+            lost = Remote.describe(response);
         }
 
         @Override

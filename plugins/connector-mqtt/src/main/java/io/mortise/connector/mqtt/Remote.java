@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mqtt;
 
+import org.eclipse.paho.mqttv5.client.MqttDisconnectResponse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.connector.RetriableException;
@@ -142,12 +143,25 @@ final class Remote {
      * Converts a client failure to the retriable or permanent exception to report to the broker.
      */
     static Exception explain(MqttException failure) {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        String message =
-                "the other MQTT broker: "
-                        + (cause.getMessage() == null ? failure : cause).getMessage();
+        String message = "the other MQTT broker: " + describe(failure);
         return PERMANENT_CODES.contains(failure.getReasonCode())
                 ? new IllegalStateException(message, failure)
                 : new RetriableException(message, failure);
+    }
+
+    /** Describes why a connection ended: by a DISCONNECT (MQTT 5.0, 3.14), or by a failure. */
+    static String describe(MqttDisconnectResponse response) {
+        if (response.getException() != null) {
+            return describe(response.getException());
+        }
+        int code = response.getReturnCode();
+        String name = code < MqttReturnCode.RETURN_CODE_UNSPECIFIED_ERROR ? "" : ": " + new MqttException(code).getMessage().replaceFirst("\\.$", "");
+        String reason = response.getReasonString();
+        return "it sent DISCONNECT%s (Reason Code 0x%02X)%s".formatted(name, code, reason == null ? "" : ": " + reason);
+    }
+
+    private static String describe(MqttException failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        return (cause.getMessage() == null ? failure : cause).getMessage();
     }
 }

@@ -266,4 +266,21 @@ class HttpConnectorTest {
                                 .findValuesAsText("content"))
                 .containsExactly("", "{\"id\": 1}");
     }
+
+    @Test
+    void twoBrokersWithTheSameNamesSendDifferentIds(@TempDir Path otherData) throws Exception {
+        try (var other = ConnectorBroker.start(otherData, PLUGIN)) {
+            for (ConnectorBroker site : List.of(broker, other)) {
+                site.topic("sites", 1);
+                site.publish("sites", "1");
+                site.connector("sites", PLUGIN, "sites", "{\"url\": \"" + receiver.url() + "\"}");
+            }
+            awaitTaken(2);
+        }
+        assertThat(receiver.taken)
+                .extracting(it -> it.headers().getFirst("Webhook-Id"))
+                .hasSize(2)
+                .allMatch(id -> id.matches("sites-sites@\\p{XDigit}{16}-0-0"))
+                .doesNotHaveDuplicates();
+    }
 }

@@ -111,7 +111,7 @@ final class HttpSinkTask implements SinkTask {
             answer = open().send(alone ? id : id + "-" + records.size(), headers, body.of(records));
         } catch (ProtocolException garbage) {
             throw new RetriableException(
-                    "the response from " + context.settings().text("url") + " is not valid HTTP",
+                    "the response from " + context.settings().text("url") + " is not valid HTTP, or its headers are too large",
                     garbage);
         } catch (IOException lost) {
             throw new RetriableException(

@@ -22,6 +22,12 @@ public final class OpenSearchSystem implements OtherSystem {
         return URI.create(server.directUrl()).getPort();
     }
 
+    /** Creates an index that maps no fields, so that it accepts any value in any field. */
+    @Override
+    public void prepareSink(String place) throws Exception {
+        server.ask("PUT", place, "{\"mappings\": {\"dynamic\": false}}");
+    }
+
     @Override
     public List<String> read(String place) throws Exception {
         return server.documents(place).stream().map(JsonNode::toString).toList();

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.pulsar;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.OtherSystem;
@@ -13,16 +16,14 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Topics of Pulsar for the tests of all shipped connectors, which load this class by its name. */
 public final class PulsarSystem implements OtherSystem {
     private final PulsarServer server = new PulsarServer();
     private final PulsarClient client = PulsarClient.builder().serviceUrl(server.url()).build();
     private final Map<String, Producer<byte[]>> producers = new HashMap<>();
-    private final Map<String, Queue<String>> received = new HashMap<>();
+    private final Map<String, List<@Nullable String>> received = new HashMap<>();
 
     public PulsarSystem() throws Exception {}
 
@@ -33,7 +34,7 @@ public final class PulsarSystem implements OtherSystem {
 
     @Override
     public List<String> read(String place) throws Exception {
-        return List.copyOf(received.get(place));
+        return new ArrayList<>(received.get(place));
     }
 
     @Override
@@ -46,13 +47,17 @@ public final class PulsarSystem implements OtherSystem {
 
     @Override
     public void prepareSink(String place) throws Exception {
-        Queue<String> values = new ConcurrentLinkedQueue<>();
+        List<@Nullable String> values = Collections.synchronizedList(new ArrayList<>());
         received.put(place, values);
         client.newConsumer()
                 .topic(place)
                 .subscriptionName("test")
-                .messageListener((_, message) -> values.add(new String(message.getValue(), UTF_8)))
+                .messageListener((_, message) -> values.add(text(message.getValue())))
                 .subscribe();
+    }
+
+    private static @Nullable String text(byte @Nullable [] value) {
+        return value == null ? null : new String(value, UTF_8);
     }
 
     @Override

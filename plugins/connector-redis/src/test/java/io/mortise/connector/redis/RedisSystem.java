@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.redis;
 
+import java.util.ArrayList;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mortise.connector.testing.OtherSystem;
 
 import redis.clients.jedis.Protocol.Command;
@@ -11,7 +14,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.util.List;
 
-/** Streams of Redis for the tests of all shipped connectors, which load this class by its name. */
+/** Streams and hashes of Redis for the tests of all shipped connectors, which load this class by its name. */
 public final class RedisSystem implements OtherSystem {
     private final RedisServer server = new RedisServer();
 
@@ -22,9 +25,25 @@ public final class RedisSystem implements OtherSystem {
         return URI.create(server.uri()).getPort();
     }
 
+    /** Returns the entries of the stream PLACE and the hashes PLACE:*, as JSON objects. */
     @Override
     public List<String> read(String place) throws Exception {
-        return List.of(server.ask(Command.XRANGE, place, "-", "+").toString());
+        List<String> objects = new ArrayList<>();
+        for (Object entry : (List<?>) server.ask(Command.XRANGE, place, "-", "+")) {
+            objects.add(toJson((List<?>) ((List<?>) entry).get(1)));
+        }
+        for (Object key : (List<?>) server.ask(Command.KEYS, place + ":*")) {
+            objects.add(toJson((List<?>) server.ask(Command.HGETALL, key.toString())));
+        }
+        return objects;
+    }
+
+    private static String toJson(List<?> namesAndValues) {
+        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < namesAndValues.size(); i += 2) {
+            object.put(namesAndValues.get(i).toString(), namesAndValues.get(i + 1).toString());
+        }
+        return object.toString();
     }
 
     @Override

@@ -541,4 +541,43 @@ class OpenSearchRecordsTest {
         }
         assertThat(sources(topic)).containsExactly("{\"site\":1}", "{\"site\":2}");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"insert", "upsert"})
+    void anUnpairedSurrogateArrivesExactly(String method) throws Exception {
+        var settings = Map.of("document.id.strategy", "key", "write.method", method);
+        String first = "{\"high\":\"cut \\ud83d\",\"low\":\"\\ude00 cut\"}";
+        String second = "{\"high\":\"\\ud83d cut\",\"low\":\"cut \\ude00\"}";
+        assertThat(carry(0, settings, "a", first, "b", first, "b", second)).isEmpty();
+        assertThat(sources(topic))
+                .containsExactly(
+                        "{\"high\":\"cut \ud83d\",\"low\":\"\ude00 cut\"}",
+                        "{\"high\":\"\ud83d cut\",\"low\":\"cut \ude00\"}");
+    }
+
+    @Test
+    void anUpsertOfADatabaseRowReplacesItsObjects() throws Exception {
+        var settings = Map.of("connection.url", server.url(), "document.id.strategy", "key", "write.method", "upsert", "errors.tolerance", "all");
+        String before = "{\"j\":{\"a\":1,\"b\":2},\"other\":1}";
+        String after = "{\"j\":{\"a\":3}}";
+        try (var harness = new SinkHarness(new OpenSearchSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(typed(0, "row", before, "j=json"));
+            harness.append(typed(1, "row", after, "j=json"));
+            harness.append(typed(2, "refused", "{\"j\":{\"a\":\"text\"}}", "j=json"));
+            harness.append(typed(3, "partial", before, "j/a=int32&j/b=int32"));
+            harness.append(typed(4, "partial", after, "j/a=int32&j/b=int32;unchanged"));
+            harness.append(0, 5, "plain", before.getBytes(UTF_8));
+            harness.append(0, 6, "plain", after.getBytes(UTF_8));
+            run.finish();
+            assertThat(run.rejected()).extracting(it -> it.source().offset()).containsExactly(2L);
+        }
+        assertThat(server.documents(topic))
+                .extracting(it -> it.path("_id").asText() + it.at("/_source/j") + it.at("/_source/other"))
+                .containsExactlyInAnyOrder("row{\"a\":3}1", "partial{\"a\":3,\"b\":2}1", "plain{\"a\":3,\"b\":2}1");
+    }
+
+    private SinkRecord typed(long offset, String key, String value, String types) {
+        return new SinkRecord(topic, topic, 0, offset, 0, key.getBytes(UTF_8), value.getBytes(UTF_8), List.of(new Header(FieldTypes.HEADER, types.getBytes(UTF_8))));
+    }
 }

@@ -130,6 +130,11 @@ final class Connection {
                 || failure instanceof TopicDoesNotExistException) {
             throw new RefusedException(Reason.INVALID_CONFIG, what + ": " + failure.getMessage());
         }
-        return new RetriableException(what + ": " + failure.getMessage(), failure);
+        // The client only logs why it closes a connection, and reports every cause in these words.
+        String causes =
+                "Connection already closed".equals(failure.getMessage())
+                        ? " (the server closed it, or sent an invalid or oversized frame)"
+                        : "";
+        return new RetriableException(what + ": " + failure.getMessage() + causes, failure);
     }
 }

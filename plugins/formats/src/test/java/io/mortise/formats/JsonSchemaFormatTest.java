@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.formats;
 
-import java.util.List;
 import static io.mortise.formats.FormatTesting.converter;
 import static io.mortise.formats.FormatTesting.fromJson;
 import static io.mortise.formats.FormatTesting.toJson;
@@ -16,6 +15,7 @@ import io.mortise.spi.connector.RecordFormat;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 
 class JsonSchemaFormatTest {
@@ -67,8 +67,10 @@ class JsonSchemaFormatTest {
     void anEmptyValueIsNotJson() {
         RecordFormat.Converter permissive = converter("json-schema", Map.of("schema", "{}"));
         for (String empty : List.of("", " \n")) {
-            assertThatThrownBy(() -> fromJson(permissive, empty)).hasMessageContaining("it is empty");
-            assertThatThrownBy(() -> toJson(permissive, empty.getBytes(UTF_8))).hasMessageContaining("it is empty");
+            assertThatThrownBy(() -> fromJson(permissive, empty))
+                    .hasMessageContaining("it is empty");
+            assertThatThrownBy(() -> toJson(permissive, empty.getBytes(UTF_8)))
+                    .hasMessageContaining("it is empty");
         }
     }
 }

@@ -4,9 +4,9 @@ package io.mortise.tests.endurance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.jdbc.PostgresServer;
@@ -32,12 +32,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -104,7 +104,8 @@ class CapturedRowsTest {
     private static List<String> createTable(PostgresServer postgres) throws Exception {
         var definition = new StringJoiner(", ");
         List<List<String>> columns = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of(System.getProperty("mortise.root"), MATRIX))) {
+        for (String line :
+                Files.readAllLines(Path.of(System.getProperty("mortise.root"), MATRIX))) {
             if (!line.startsWith("#")) {
                 List<String> parts = List.of(line.split(" \\| \\??", -1));
                 definition.add("c" + columns.size() + " " + parts.get(1));
@@ -158,7 +159,9 @@ class CapturedRowsTest {
         SHARED.close();
     }
 
-    /** The second argument is the body of the delete: null, or empty if the protocol has no null. */
+    /**
+     * The second argument is the body of the delete: null, or empty if the protocol has no null.
+     */
     @ParameterizedTest
     @CsvSource({"kafka_sink,", "pulsar_sink,", "mqtt_sink,''", "amqp_sink,''"})
     void brokersReceiveTheSameBytes(String route, @Nullable String delete) throws Exception {
@@ -198,7 +201,10 @@ class CapturedRowsTest {
         assertLines(
                 carry("s3_sink", 0, "", "object.format=envelope"),
                 expected,
-                line -> List.of(parse((String) fields(line).get("key")), fields(line).get("value")));
+                line ->
+                        List.of(
+                                parse((String) fields(line).get("key")),
+                                fields(line).get("value")));
     }
 
     @Test
@@ -354,10 +360,14 @@ class CapturedRowsTest {
                 "POST",
                 "/connectors",
                 Map.of(
-                        "name", name,
-                        "plugin", route.plugin(),
-                        "topics", route.isSink() ? List.of(TOPIC) : List.of(),
-                        "settings", settings));
+                        "name",
+                        name,
+                        "plugin",
+                        route.plugin(),
+                        "topics",
+                        route.isSink() ? List.of(TOPIC) : List.of(),
+                        "settings",
+                        settings));
     }
 
     private static JsonNode status(String connector) {
@@ -411,7 +421,9 @@ class CapturedRowsTest {
     private static Object parseValue(JsonParser parser) throws IOException {
         if (parser.hasToken(JsonToken.START_OBJECT)) {
             Map<String, Object> object = new TreeMap<>();
-            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            for (String name = parser.nextFieldName();
+                    name != null;
+                    name = parser.nextFieldName()) {
                 parser.nextToken();
                 object.put(name, parseValue(parser));
             }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mqtt;
 
-import org.eclipse.paho.mqttv5.client.MqttDisconnectResponse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.connector.RetriableException;
@@ -15,6 +14,7 @@ import io.mortise.spi.connector.TrustedCertificates;
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.eclipse.paho.mqttv5.client.MqttDisconnectResponse;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.MqttReturnCode;
@@ -155,9 +155,13 @@ final class Remote {
             return describe(response.getException());
         }
         int code = response.getReturnCode();
-        String name = code < MqttReturnCode.RETURN_CODE_UNSPECIFIED_ERROR ? "" : ": " + new MqttException(code).getMessage().replaceFirst("\\.$", "");
+        String name =
+                code < MqttReturnCode.RETURN_CODE_UNSPECIFIED_ERROR
+                        ? ""
+                        : ": " + new MqttException(code).getMessage().replaceFirst("\\.$", "");
         String reason = response.getReasonString();
-        return "it sent DISCONNECT%s (Reason Code 0x%02X)%s".formatted(name, code, reason == null ? "" : ": " + reason);
+        return "it sent DISCONNECT%s (Reason Code 0x%02X)%s"
+                .formatted(name, code, reason == null ? "" : ": " + reason);
     }
 
     private static String describe(MqttException failure) {

@@ -30,9 +30,16 @@ class DisconnectTest {
     @Test
     void aSinkRefusesAConnAckOf256Megabytes() throws Exception {
         try (var server = new CannedServer(HexFormat.of().parseHex("20ffffff7f"));
-                var harness = new SinkHarness(new MqttSink(), "out", Map.of("url", "tcp://" + server.address()), "t");
+                var harness =
+                        new SinkHarness(
+                                new MqttSink(),
+                                "out",
+                                Map.of("url", "tcp://" + server.address()),
+                                "t");
                 var run = harness.task()) {
-            assertThatThrownBy(run::start).isInstanceOf(RetriableException.class).hasMessageEndingWith(TOO_LARGE);
+            assertThatThrownBy(run::start)
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageEndingWith(TOO_LARGE);
         }
     }
 
@@ -45,14 +52,23 @@ class DisconnectTest {
     })
     void aSourceNamesTheReason(String packet, String reason) throws Exception {
         try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var harness = new SourceHarness(new MqttSource(), "in", Map.of("url", "tcp://127.0.0.1:" + listener.getLocalPort()));
+                var harness =
+                        new SourceHarness(
+                                new MqttSource(),
+                                "in",
+                                Map.of("url", "tcp://127.0.0.1:" + listener.getLocalPort()));
                 var run = harness.task()) {
             var subscriber = new FutureTask<>(() -> acceptSubscriber(listener));
             Thread.startVirtualThread(subscriber);
             run.start();
             try (Socket client = subscriber.get()) {
                 client.getOutputStream().write(HexFormat.of().parseHex(packet));
-                assertThatThrownBy(() -> { for (int i = 0; i < MAX_POLLS; i++) { run.poll(); } })
+                assertThatThrownBy(
+                                () -> {
+                                    for (int i = 0; i < MAX_POLLS; i++) {
+                                        run.poll();
+                                    }
+                                })
                         .isInstanceOf(RetriableException.class)
                         .hasMessageEndingWith(reason);
             }
@@ -68,7 +84,8 @@ class DisconnectTest {
         client.getOutputStream().write(new byte[] {0x20, 3, 0, 0, 0});
         in.skipNBytes(1);
         byte[] subscribe = in.readNBytes(in.read());
-        client.getOutputStream().write(new byte[] {(byte) 0x90, 4, subscribe[0], subscribe[1], 0, 1});
+        client.getOutputStream()
+                .write(new byte[] {(byte) 0x90, 4, subscribe[0], subscribe[1], 0, 1});
         return client;
     }
 }

@@ -557,7 +557,16 @@ class OpenSearchRecordsTest {
 
     @Test
     void anUpsertOfADatabaseRowReplacesItsObjects() throws Exception {
-        var settings = Map.of("connection.url", server.url(), "document.id.strategy", "key", "write.method", "upsert", "errors.tolerance", "all");
+        var settings =
+                Map.of(
+                        "connection.url",
+                        server.url(),
+                        "document.id.strategy",
+                        "key",
+                        "write.method",
+                        "upsert",
+                        "errors.tolerance",
+                        "all");
         String before = "{\"j\":{\"a\":1,\"b\":2},\"other\":1}";
         String after = "{\"j\":{\"a\":3}}";
         try (var harness = new SinkHarness(new OpenSearchSink(), topic, settings, topic);
@@ -573,11 +582,24 @@ class OpenSearchRecordsTest {
             assertThat(run.rejected()).extracting(it -> it.source().offset()).containsExactly(2L);
         }
         assertThat(server.documents(topic))
-                .extracting(it -> it.path("_id").asText() + it.at("/_source/j") + it.at("/_source/other"))
-                .containsExactlyInAnyOrder("row{\"a\":3}1", "partial{\"a\":3,\"b\":2}1", "plain{\"a\":3,\"b\":2}1");
+                .extracting(
+                        it ->
+                                it.path("_id").asText()
+                                        + it.at("/_source/j")
+                                        + it.at("/_source/other"))
+                .containsExactlyInAnyOrder(
+                        "row{\"a\":3}1", "partial{\"a\":3,\"b\":2}1", "plain{\"a\":3,\"b\":2}1");
     }
 
     private SinkRecord typed(long offset, String key, String value, String types) {
-        return new SinkRecord(topic, topic, 0, offset, 0, key.getBytes(UTF_8), value.getBytes(UTF_8), List.of(new Header(FieldTypes.HEADER, types.getBytes(UTF_8))));
+        return new SinkRecord(
+                topic,
+                topic,
+                0,
+                offset,
+                0,
+                key.getBytes(UTF_8),
+                value.getBytes(UTF_8),
+                List.of(new Header(FieldTypes.HEADER, types.getBytes(UTF_8))));
     }
 }

@@ -2,17 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.pulsar;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.OtherSystem;
 
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.redis;
 
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.mortise.connector.testing.OtherSystem;
 
 import redis.clients.jedis.Protocol.Command;
@@ -12,9 +12,13 @@ import redis.clients.jedis.Protocol.Command;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Streams and hashes of Redis for the tests of all shipped connectors, which load this class by its name. */
+/**
+ * Streams and hashes of Redis for the tests of all shipped connectors, which load this class by its
+ * name.
+ */
 public final class RedisSystem implements OtherSystem {
     private final RedisServer server = new RedisServer();
 

@@ -50,8 +50,10 @@ public final class FormatJson {
         try (JsonParser parser =
                 new SignedZeroParser(StrictUtf8.parser(MAPPER.getFactory(), bytes))) {
             JsonNode value = MAPPER.readTree(parser);
-            if (value == null) { throw new IllegalArgumentException("the value is not valid JSON: it is empty"); }
-return value;
+            if (value == null) {
+                throw new IllegalArgumentException("the value is not valid JSON: it is empty");
+            }
+            return value;
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("the value is not valid JSON: " + words(e), e);
         } catch (IOException e) {

@@ -111,7 +111,9 @@ final class HttpSinkTask implements SinkTask {
             answer = open().send(alone ? id : id + "-" + records.size(), headers, body.of(records));
         } catch (ProtocolException garbage) {
             throw new RetriableException(
-                    "the response from " + context.settings().text("url") + " is not valid HTTP, or its headers are too large",
+                    "the response from "
+                            + context.settings().text("url")
+                            + " is not valid HTTP, or its headers are too large",
                     garbage);
         } catch (IOException lost) {
             throw new RetriableException(

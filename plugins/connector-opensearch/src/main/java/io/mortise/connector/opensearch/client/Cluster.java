@@ -184,7 +184,8 @@ public final class Cluster implements AutoCloseable {
             return answer.get(timeout.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof ProtocolException garbage) {
-                throw new IOException("the response is not valid HTTP, or its headers are too large", garbage);
+                throw new IOException(
+                        "the response is not valid HTTP, or its headers are too large", garbage);
             }
             throw failed.getCause() instanceof IOException lost
                     ? lost

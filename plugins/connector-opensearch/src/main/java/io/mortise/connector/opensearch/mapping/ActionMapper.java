@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.opensearch.mapping;
 
-import java.util.ArrayList;
-import io.mortise.spi.connector.FieldType;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -13,6 +11,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 
 import io.mortise.mapping.StrictUtf8;
+import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Settings;
@@ -26,6 +25,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -157,7 +157,9 @@ public final class ActionMapper {
             in.nextToken();
             while (in.nextToken() == JsonToken.FIELD_NAME) {
                 String name = in.currentName();
-                if (in.nextToken() == JsonToken.START_OBJECT && declared.below(name).byPath().values().stream().noneMatch(FieldType::unchanged)) {
+                if (in.nextToken() == JsonToken.START_OBJECT
+                        && declared.below(name).byPath().values().stream()
+                                .noneMatch(FieldType::unchanged)) {
                     names.add(name);
                 }
                 in.skipChildren();
@@ -167,7 +169,8 @@ public final class ActionMapper {
     }
 
     /** Writes an update that sets fields to null, and does not create a missing document. */
-    private void clear(SinkRecord source, List<String> names, ByteArrayOutputStream lines) throws IOException {
+    private void clear(SinkRecord source, List<String> names, ByteArrayOutputStream lines)
+            throws IOException {
         head(source, lines);
         try (JsonGenerator out = generator(lines)) {
             out.writeStartObject();

@@ -88,7 +88,8 @@ record BulkItemResult(Kind kind, String why) {
     /** Classifies an upsert together with the preceding update that clears its objects. */
     static BulkItemResult of(JsonNode clear, JsonNode upsert) {
         BulkItemResult result = of(upsert);
-        boolean isNew = clear.at("/update/error/type").asText().equals("document_missing_exception");
+        boolean isNew =
+                clear.at("/update/error/type").asText().equals("document_missing_exception");
         return result.kind == Kind.DONE && !isNew ? of(clear) : result;
     }
 

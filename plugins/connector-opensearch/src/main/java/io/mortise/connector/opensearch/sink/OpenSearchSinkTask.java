@@ -3,6 +3,7 @@
 package io.mortise.connector.opensearch.sink;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import io.mortise.connector.opensearch.client.Cluster;
 import io.mortise.connector.opensearch.client.Cluster.Answer;
 import io.mortise.connector.opensearch.mapping.Action;
@@ -130,7 +131,10 @@ final class OpenSearchSinkTask implements SinkTask {
         int item = 0;
         for (int place : which) {
             boolean clears = actions.get(place).clears();
-            BulkItemResult verdict = clears ? BulkItemResult.of(items.path(item), items.path(item + 1)) : BulkItemResult.of(items.path(item));
+            BulkItemResult verdict =
+                    clears
+                            ? BulkItemResult.of(items.path(item), items.path(item + 1))
+                            : BulkItemResult.of(items.path(item));
             item += clears ? 2 : 1;
             if (verdict.kind() == BulkItemResult.Kind.UNFIT) {
                 actions.set(place, actions.get(place).refused(verdict.why()));

@@ -15,6 +15,7 @@ import io.mortise.spi.connector.RecordFormat;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 
 class JsonSchemaFormatTest {
@@ -60,5 +61,16 @@ class JsonSchemaFormatTest {
                                         Map.of("schema", "{\"$ref\": \"urn:example:elsewhere\"}")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("urn:example:elsewhere");
+    }
+
+    @Test
+    void anEmptyValueIsNotJson() {
+        RecordFormat.Converter permissive = converter("json-schema", Map.of("schema", "{}"));
+        for (String empty : List.of("", " \n")) {
+            assertThatThrownBy(() -> fromJson(permissive, empty))
+                    .hasMessageContaining("it is empty");
+            assertThatThrownBy(() -> toJson(permissive, empty.getBytes(UTF_8)))
+                    .hasMessageContaining("it is empty");
+        }
     }
 }

@@ -14,6 +14,7 @@ import io.mortise.spi.connector.TrustedCertificates;
 import org.eclipse.paho.mqttv5.client.IMqttToken;
 import org.eclipse.paho.mqttv5.client.MqttAsyncClient;
 import org.eclipse.paho.mqttv5.client.MqttConnectionOptions;
+import org.eclipse.paho.mqttv5.client.MqttDisconnectResponse;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.MqttReturnCode;
@@ -142,12 +143,29 @@ final class Remote {
      * Converts a client failure to the retriable or permanent exception to report to the broker.
      */
     static Exception explain(MqttException failure) {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        String message =
-                "the other MQTT broker: "
-                        + (cause.getMessage() == null ? failure : cause).getMessage();
+        String message = "the other MQTT broker: " + describe(failure);
         return PERMANENT_CODES.contains(failure.getReasonCode())
                 ? new IllegalStateException(message, failure)
                 : new RetriableException(message, failure);
+    }
+
+    /** Describes why a connection ended: by a DISCONNECT (MQTT 5.0, 3.14), or by a failure. */
+    static String describe(MqttDisconnectResponse response) {
+        if (response.getException() != null) {
+            return describe(response.getException());
+        }
+        int code = response.getReturnCode();
+        String name =
+                code < MqttReturnCode.RETURN_CODE_UNSPECIFIED_ERROR
+                        ? ""
+                        : ": " + new MqttException(code).getMessage().replaceFirst("\\.$", "");
+        String reason = response.getReasonString();
+        return "it sent DISCONNECT%s (Reason Code 0x%02X)%s"
+                .formatted(name, code, reason == null ? "" : ": " + reason);
+    }
+
+    private static String describe(MqttException failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        return (cause.getMessage() == null ? failure : cause).getMessage();
     }
 }

@@ -11,13 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lines the lines of the bulk request, each with its line feed; empty if there is nothing to
  *     write
- * @param clears true if the lines begin with a second operation, which sets fields to null
  * @param unfit the reason why the record is rejected, or null if it can be written
  */
 @SuppressWarnings("ArrayRecordComponent") // handed through, never compared
-public record Action(SinkRecord source, byte[] lines, boolean clears, @Nullable String unfit) {
+public record Action(SinkRecord source, byte[] lines, @Nullable String unfit) {
     /** Returns an action that rejects the same record for the given reason. */
     public Action refused(String why) {
-        return new Action(source, new byte[0], false, why);
+        return new Action(source, new byte[0], why);
     }
 }

@@ -11,7 +11,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 
 import io.mortise.mapping.StrictUtf8;
-import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Settings;
@@ -25,7 +24,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -61,7 +59,7 @@ public final class ActionMapper {
 
     /** Converts a record. For an invalid record, returns an action with the rejection reason. */
     public Action map(SinkRecord source) {
-        var action = new Action(source, new byte[0], false, null);
+        var action = new Action(source, new byte[0], null);
         if (byKey && source.key() == null) {
             return action.refused("the record has no key, which is required as the document's _id");
         }
@@ -88,15 +86,11 @@ public final class ActionMapper {
         }
         try {
             var lines = new ByteArrayOutputStream();
-            List<String> replaced = objectsToReplace(source);
-            if (!replaced.isEmpty()) {
-                clear(source, replaced, lines);
-            }
             head(source, lines);
             if (source.value() != null) {
                 body(source, lines);
             }
-            return new Action(source, lines.toByteArray(), !replaced.isEmpty(), null);
+            return new Action(source, lines.toByteArray(), null);
         } catch (JsonProcessingException e) {
             return action.refused("not JSON: " + e.getOriginalMessage());
         } catch (IOException | NumberFormatException e) {
@@ -141,47 +135,6 @@ public final class ActionMapper {
                     case SinkSettings.DATA_STREAM -> "create";
                     default -> "index";
                 };
-    }
-
-    /**
-     * Returns the top-level fields of an upsert that hold a complete object of a database row. The
-     * cluster merges objects, so it would keep the members that the source has removed.
-     */
-    private List<String> objectsToReplace(SinkRecord source) throws IOException {
-        FieldTypes declared = types.read(source.headers());
-        if (versioned() || source.value() == null || declared.byPath().isEmpty()) {
-            return List.of();
-        }
-        List<String> names = new ArrayList<>();
-        try (JsonParser in = StrictUtf8.parser(JSON, source.value())) {
-            in.nextToken();
-            while (in.nextToken() == JsonToken.FIELD_NAME) {
-                String name = in.currentName();
-                if (in.nextToken() == JsonToken.START_OBJECT
-                        && declared.below(name).byPath().values().stream()
-                                .noneMatch(FieldType::unchanged)) {
-                    names.add(name);
-                }
-                in.skipChildren();
-            }
-        }
-        return names;
-    }
-
-    /** Writes an update that sets fields to null, and does not create a missing document. */
-    private void clear(SinkRecord source, List<String> names, ByteArrayOutputStream lines)
-            throws IOException {
-        head(source, lines);
-        try (JsonGenerator out = generator(lines)) {
-            out.writeStartObject();
-            out.writeObjectFieldStart("doc");
-            for (String name : names) {
-                out.writeNullField(name);
-            }
-            out.writeEndObject();
-            out.writeEndObject();
-        }
-        lines.write('\n');
     }
 
     private void head(SinkRecord source, ByteArrayOutputStream lines) throws IOException {

@@ -85,14 +85,6 @@ record BulkItemResult(Kind kind, String why) {
         return new BulkItemResult(invalid ? Kind.UNFIT : Kind.BUSY, why);
     }
 
-    /** Classifies an upsert together with the preceding update that clears its objects. */
-    static BulkItemResult of(JsonNode clear, JsonNode upsert) {
-        BulkItemResult result = of(upsert);
-        boolean isNew =
-                clear.at("/update/error/type").asText().equals("document_missing_exception");
-        return result.kind == Kind.DONE && !isNew ? of(clear) : result;
-    }
-
     private static boolean isFromOtherPartition(String conflict) {
         Matcher versions = VERSIONS.matcher(conflict);
         return versions.find()

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.opensearch.sink;
 
-import com.fasterxml.jackson.databind.JsonNode;
-
 import io.mortise.connector.opensearch.client.Cluster;
 import io.mortise.connector.opensearch.client.Cluster.Answer;
 import io.mortise.connector.opensearch.mapping.Action;
@@ -127,15 +125,9 @@ final class OpenSearchSinkTask implements SinkTask {
             return halved(actions, which);
         }
         List<Integer> again = new ArrayList<>();
-        JsonNode items = answer.body().path("items");
-        int item = 0;
-        for (int place : which) {
-            boolean clears = actions.get(place).clears();
-            BulkItemResult verdict =
-                    clears
-                            ? BulkItemResult.of(items.path(item), items.path(item + 1))
-                            : BulkItemResult.of(items.path(item));
-            item += clears ? 2 : 1;
+        for (int i = 0; i < which.size(); i++) {
+            BulkItemResult verdict = BulkItemResult.of(answer.body().path("items").path(i));
+            int place = which.get(i);
             if (verdict.kind() == BulkItemResult.Kind.UNFIT) {
                 actions.set(place, actions.get(place).refused(verdict.why()));
             } else if (verdict.kind() == BulkItemResult.Kind.BUSY) {

@@ -138,7 +138,7 @@ final class ConnectorFileTest {
         refused("keys: [{a: b}]").hasMessageContaining("'keys' must be one value, or a list");
         refused("{\"x\": 1,\ny}").hasMessageContaining("line 2: invalid JSON");
         refused("```json\n{}\n```").hasMessageContaining("remove these lines");
-        refused("x=\"1\"").hasMessageContaining("'x' stands in quotes");
+        refused("x=\"1\"").hasMessageContaining("'x' has a quoted value");
         refused("x:\u00A01").hasMessageContaining("U+00A0");
         refused("{\"x\": 1} {").hasMessageContaining("line 1: unexpected content");
         refused("x: 1\n---\ny: 2").hasMessageContaining("unexpected content");

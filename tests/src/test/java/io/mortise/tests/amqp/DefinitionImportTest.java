@@ -136,7 +136,7 @@ class DefinitionImportTest {
             textBlock =
                     """
                     ^[:alpha:]+$, write [[:alpha:]]
-                    ^[[:letter:]]+$, no class [:letter:]
+                    ^[[:letter:]]+$, unknown POSIX character class [:letter:]
                     ^[a[b]]$, write
                     ^[a&&b]$, write
                     (?U)^a+, flags

@@ -213,7 +213,7 @@ class TransformsTest {
         assertFault("transforms.c.feld", "did you mean 'field'");
         assertFault("transforms.d.predicate", "is required");
         assertFault("transforms.e.type", "RegexRouter$Key");
-        assertFault("transforms.f.type", "belongs to nothing");
+        assertFault("transforms.f.type", "belongs to no entry");
     }
 
     @Test

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc.mapping;
 
+import io.mortise.mapping.Surrogates;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.jdbc.database.Column;
@@ -100,18 +101,7 @@ final class Values {
 
     /** Drivers would replace half of a surrogate pair with a question mark. */
     private static String unicode(Column column, String text) throws RecordMappingException {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i))) {
-                if (Character.isBmpCodePoint(text.codePointAt(i))) {
-                    throw new RecordMappingException(
-                            "the value for column '"
-                                    + column.name()
-                                    + "' contains half of a surrogate pair, which is not valid"
-                                    + " Unicode");
-                }
-                i++;
-            }
-        }
+if (Surrogates.hasUnpaired(text)) { throw new RecordMappingException("the value for column '" + column.name() + "' contains half of a surrogate pair, which is not valid Unicode"); }
         return text;
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.mapping;
 
+import io.mortise.mapping.Surrogates;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -200,16 +201,7 @@ public final class JsonToBson {
 
     /** The driver would store half of a surrogate pair as invalid UTF-8. */
     private static String unicode(String text) throws RecordMappingException {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i))) {
-                if (Character.isBmpCodePoint(text.codePointAt(i))) {
-                    throw new RecordMappingException(
-                            "a string contains half of a surrogate pair, which is not valid"
-                                    + " Unicode");
-                }
-                i++;
-            }
-        }
+if (Surrogates.hasUnpaired(text)) { throw new RecordMappingException("a string contains half of a surrogate pair, which is not valid Unicode"); }
         return text;
     }
 

@@ -100,7 +100,15 @@ class ConnectionTest {
     @CsvSource({"mysql,not in MySQL's protocol", "mariadb,maxAllowedPacket"})
     void aGreetingOfSixteenMegabytesIsRefused(String driver, String reason) throws Exception {
         try (var server = new CannedServer(new byte[] {-1, -1, -1, 0})) {
-            assertThatThrownBy(() -> connect("jdbc:" + driver + "://" + server.address() + "/x?socketTimeout=3000&connectTimeout=3000", "u"))
+            assertThatThrownBy(
+                            () ->
+                                    connect(
+                                            "jdbc:"
+                                                    + driver
+                                                    + "://"
+                                                    + server.address()
+                                                    + "/x?socketTimeout=3000&connectTimeout=3000",
+                                            "u"))
                     .hasMessageContaining(reason);
         }
     }

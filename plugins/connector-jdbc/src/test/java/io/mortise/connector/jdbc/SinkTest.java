@@ -216,7 +216,9 @@ class SinkTest {
                             "digits of a second's fraction"),
                     Map.entry("{\"n\":1,\"at\":\"2026-02-30T10:00:00\"}", "takes ISO 8601"),
                     Map.entry("{\"n\":1,\"n\":2}", "has the name 'n' twice"),
-                    Map.entry("{\"n\":1,\"note\":{\"$oid\":\"a\",\"$oid\":\"b\"}}", "column 'note' has the name '$oid' twice"),
+                    Map.entry(
+                            "{\"n\":1,\"note\":{\"$oid\":\"a\",\"$oid\":\"b\"}}",
+                            "column 'note' has the name '$oid' twice"),
                     Map.entry("{\"n\":1} {}", "not JSON"),
                     Map.entry("[1]", "not a JSON object"),
                     Map.entry("{\"n\":1", "not JSON"));
@@ -317,7 +319,8 @@ class SinkTest {
                 tinytext | "%1$s " | %1$s\s | "%1$s  " | "%1$s \\n"
                 tinytext CHARACTER SET utf16 | "%1$s" | %1$s | "%1$s "
                 text | "a " | a\s | "%2$s  "
-                """.formatted("ü".repeat(127), "ü".repeat(32_767)));
+                """
+                        .formatted("ü".repeat(127), "ü".repeat(32_767)));
     }
 
     @Test
@@ -354,12 +357,21 @@ class SinkTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL,json,true", "POSTGRESQL,jsonb,false", "MYSQL,json,false", "MARIADB,json,true"})
+    @CsvSource({
+        "POSTGRESQL,json,true",
+        "POSTGRESQL,jsonb,false",
+        "MYSQL,json,false",
+        "MARIADB,json,true"
+    })
     void aRepeatedNameInAJsonColumnIsKeptOrRejected(Kind kind, String type, boolean kept)
             throws Exception {
         String json = "[{\"a\":1.50,\"b\":{\"a\":0},\"a\":\"x\"}]";
         try (Carrying carrying =
-                new Carrying(kind, "id int PRIMARY KEY, doc " + type, "errors.tolerance=all", "unknown.fields=ignore")) {
+                new Carrying(
+                        kind,
+                        "id int PRIMARY KEY, doc " + type,
+                        "errors.tolerance=all",
+                        "unknown.fields=ignore")) {
             carrying.send("1", "{\"doc\":" + json + "}")
                     .send("2", "{\"doc\":7,\"ignored\":" + json + "}")
                     .carry();
@@ -376,7 +388,8 @@ class SinkTest {
         try (Carrying carrying =
                 new Carrying(
                         Kind.POSTGRESQL,
-                        "id int PRIMARY KEY, n int, doc jsonb, age interval year, tags varchar(1)[]",
+                        "id int PRIMARY KEY, n int, doc jsonb, age interval year, tags"
+                                + " varchar(1)[]",
                         "round.values=true")) {
             carrying.send(
                             "{\"id\":1,\"id\":2}",
@@ -391,7 +404,8 @@ class SinkTest {
     @Test
     void anAmbiguousKeyAndOverlongUtf8AreRejected() throws Exception {
         try (Carrying carrying =
-                new Carrying(Kind.POSTGRESQL, "id int PRIMARY KEY, t text", "errors.tolerance=all")) {
+                new Carrying(
+                        Kind.POSTGRESQL, "id int PRIMARY KEY, t text", "errors.tolerance=all")) {
             carrying.send("{\"id\":1,\"id\":2}", "{}");
             carrying.harness.append(0, 1, "3", "{\"t\":\"\301\201\"}".getBytes(ISO_8859_1));
             assertThat(carrying.carry().rejected())

@@ -233,7 +233,11 @@ class SourceTest {
     @EnumSource
     void anInvalidQueryIsNotReportedAsAFailureToConnect(Kind kind) throws Exception {
         try (SourceHarness harness =
-                        harness(TestDatabase.of(kind), "query=SELECT id FROM WHERE", "incrementing.column.name=id", "topic=numbers");
+                        harness(
+                                TestDatabase.of(kind),
+                                "query=SELECT id FROM WHERE",
+                                "incrementing.column.name=id",
+                                "topic=numbers");
                 SourceRun run = harness.task()) {
             assertThatThrownBy(run::start)
                     .isInstanceOf(RefusedException.class)
@@ -271,11 +275,18 @@ class SourceTest {
                 "CREATE TABLE " + table + " (id int PRIMARY KEY, n int)",
                 "INSERT INTO " + table + " VALUES (1, " + valueBytes + ")");
         try (SourceHarness harness =
-                        harness(database, query + " FROM " + table, "incrementing.column.name=id", "topic=large");
+                        harness(
+                                database,
+                                query + " FROM " + table,
+                                "incrementing.column.name=id",
+                                "topic=large");
                 SourceRun run = harness.task()) {
             run.start();
             assertThatThrownBy(run::poll)
-                    .hasMessageContaining(kind == Kind.MYSQL ? "a quarter of the broker's heap" : "maxAllowedPacket");
+                    .hasMessageContaining(
+                            kind == Kind.MYSQL
+                                    ? "a quarter of the broker's heap"
+                                    : "maxAllowedPacket");
         }
     }
 

@@ -185,7 +185,8 @@ class MongoSinkTest {
 
     @ParameterizedTest
     @CsvSource({"position,replace", "key,replace", "key,update", "key,insert"})
-    void theTimestampZeroAndADbPointerAreExactOrRejected(String strategy, String mode) throws Exception {
+    void theTimestampZeroAndADbPointerAreExactOrRejected(String strategy, String mode)
+            throws Exception {
         String json =
                 """
                 {"at": {"$timestamp": {"t": 0, "i": 0}},
@@ -195,7 +196,10 @@ class MongoSinkTest {
         List<String> rejected = carry(settings, "new", json, "old", "{}", "old", json);
         boolean inserts = mode.equals("insert");
         assertThat(rejected).hasSize(inserts ? 2 : 0).allMatch(it -> it.contains("timestamp 0"));
-        assertThat(server.collection(topic).find(Filters.exists("at")).projection(Projections.excludeId()))
+        assertThat(
+                        server.collection(topic)
+                                .find(Filters.exists("at"))
+                                .projection(Projections.excludeId()))
                 .hasSize(inserts ? 0 : 2)
                 .allMatch(BsonDocument.parse(json)::equals);
     }
@@ -215,7 +219,8 @@ class MongoSinkTest {
                                         .formatted(failures, MongoServer.DATABASE, topic)));
         assertThat(carry(Map.of(), "a", "{}", "b", "{}", "c", "{}", "d", "{}"))
                 .hasSize(rejections)
-                .allSatisfy(it -> assertThat(it).contains("0: the document is too large", "code 388"));
+                .allSatisfy(
+                        it -> assertThat(it).contains("0: the document is too large", "code 388"));
         assertThat(server.collection(topic).countDocuments()).isEqualTo(4 - rejections);
     }
 

@@ -91,11 +91,16 @@ class MongoSourceTest {
 
     @Test
     void aDbPointerKeepsItsType() throws Exception {
-        String pointer = "{'$dbPointer': {'$ref': 'a.b', '$id': {'$oid': '507f1f77bcf86cd799439011'}}}";
+        String pointer =
+                "{'$dbPointer': {'$ref': 'a.b', '$id': {'$oid': '507f1f77bcf86cd799439011'}}}";
         var document = BsonDocument.parse("{_id: %1$s, list: [%1$s, 1]}".formatted(pointer));
         server.collection(name).insertOne(document);
         try (SourceHarness harness =
-                        harness("startup.mode", "copy_existing", "publish.full.document.only", "true");
+                        harness(
+                                "startup.mode",
+                                "copy_existing",
+                                "publish.full.document.only",
+                                "true");
                 SourceRun run = harness.task()) {
             run.bring(records -> !records.isEmpty());
             assertThat(values(harness).getFirst()).isEqualTo(document);

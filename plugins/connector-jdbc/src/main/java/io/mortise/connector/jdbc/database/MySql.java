@@ -283,7 +283,8 @@ final class MySql extends Dialect {
                 row.getString(8).equals("YES"),
                 hasDefault(row.getString(9)) || extra.contains("auto_increment") || computed,
                 computed,
-                characters(row.getString(11), row.getString(12)), Objects.requireNonNullElse(row.getString(11), ""));
+                characters(row.getString(11), row.getString(12)),
+                Objects.requireNonNullElse(row.getString(11), ""));
     }
 
     /** MariaDB reports the text NULL for a column without a default. */
@@ -623,7 +624,8 @@ final class MySql extends Dialect {
                 true,
                 false,
                 false,
-                Column.Characters.EXACT, "");
+                Column.Characters.EXACT,
+                "");
     }
 
     /** MySQL's driver either buffers the whole result or, with MIN_VALUE, streams row by row. */

@@ -208,7 +208,8 @@ final class PostgreSql extends Dialect {
                 !row.getBoolean(6),
                 row.getBoolean(7),
                 row.getBoolean(8),
-                Characters.EXACT, "");
+                Characters.EXACT,
+                "");
     }
 
     private static Kind kind(String type) {
@@ -446,7 +447,8 @@ final class PostgreSql extends Dialect {
                 true,
                 false,
                 false,
-                Characters.EXACT, "");
+                Characters.EXACT,
+                "");
     }
 
     private static String elements(Kind kind) {

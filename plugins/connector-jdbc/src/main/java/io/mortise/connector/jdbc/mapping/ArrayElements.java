@@ -36,7 +36,8 @@ final class ArrayElements {
         if (type.startsWith("character") && loseSpaces(type, array)) {
             throw rejection(
                     column,
-                    "which does not keep an element's trailing spaces; round.values=true allows it");
+                    "which does not keep an element's trailing spaces; round.values=true allows"
+                            + " it");
         }
         if (type.startsWith("interval") && any(array, it -> IntervalFields.loses(type, it))) {
             throw rejection(column, "and an element " + TextValues.SMALLER_FIELDS);

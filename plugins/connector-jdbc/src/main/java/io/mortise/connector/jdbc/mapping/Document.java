@@ -42,7 +42,10 @@ import java.util.TreeMap;
  *     has only the last occurrence
  */
 public record Document(
-        SinkRecord record, @Nullable JsonNode value, FieldTypes types, List<String> unchanged,
+        SinkRecord record,
+        @Nullable JsonNode value,
+        FieldTypes types,
+        List<String> unchanged,
         Map<String, String> repeating) {
     private static final JsonMapper JSON =
             JsonMapper.builder()
@@ -59,7 +62,8 @@ public record Document(
      *
      * @throws RecordMappingException if the value is not a JSON object, or has a field twice
      */
-    public static Document of(SinkRecord record, FieldTypes types, SinkSettings settings) throws RecordMappingException {
+    public static Document of(SinkRecord record, FieldTypes types, SinkSettings settings)
+            throws RecordMappingException {
         byte[] value = record.value();
         if (value == null) {
             return new Document(record, null, types, List.of(), Map.of());
@@ -164,9 +168,7 @@ public record Document(
      */
     public Map<String, JsonNode> members(SinkSettings settings) throws RecordMappingException {
         Map<String, JsonNode> members =
-                settings.keyMode() == KeyMode.RECORD_KEY
-                        ? key(settings)
-                        : new LinkedHashMap<>();
+                settings.keyMode() == KeyMode.RECORD_KEY ? key(settings) : new LinkedHashMap<>();
         if (value != null) {
             value.properties()
                     .forEach(member -> members.putIfAbsent(member.getKey(), member.getValue()));

@@ -17,8 +17,7 @@ import java.util.regex.Pattern;
 final class IntervalFields {
     private static final Pattern LAST_FIELD =
             Pattern.compile("interval (?:\\w+ to )?(year|month|day|hour|minute)(?:\\[])?");
-    private static final Pattern TERM =
-            Pattern.compile("(\\d++\\.?+\\d*+|\\.\\d++)\\s*+([a-z]*+)");
+    private static final Pattern TERM = Pattern.compile("(\\d++\\.?+\\d*+|\\.\\d++)\\s*+([a-z]*+)");
     private static final Pattern BETWEEN_TERMS = Pattern.compile("(?:[-+@,\\s]|ago|infinity)*+");
     private static final Pattern DAYS_BEFORE_TIME = Pattern.compile("(\\d)\\s++([-+]?\\d++:)");
     private static final Pattern WITH_SECONDS = Pattern.compile("(\\d++):(\\d++):([\\d.]++)");

@@ -152,11 +152,7 @@ public final class RowMapper {
     }
 
     private void member(
-            @Nullable Object[] found,
-            BitSet given,
-            Document document,
-            String name,
-            JsonNode value)
+            @Nullable Object[] found, BitSet given, Document document, String name, JsonNode value)
             throws RecordMappingException {
         int place = table.columnIndex(name);
         if (place < 0) {

@@ -109,7 +109,9 @@ public record SinkSettings(
                                 .in(ROWS),
                         Setting.flag(
                                         "round.values",
-                                        "round or cut a value that its column cannot keep exactly, such as a number with more digits; otherwise the record is rejected")
+                                        "round or cut a value that its column cannot keep exactly,"
+                                            + " such as a number with more digits; otherwise the"
+                                            + " record is rejected")
                                 .orElse("false")
                                 .in(ROWS),
                         Setting.text(

@@ -54,7 +54,10 @@ final class TextValues {
             require(YEAR.matcher(text).matches(), column, "takes 0 and 1901 to 2155");
             return text.startsWith("0") ? "0000" : text; // MySQL reads the text 0 as 2000.
         } else if (type.equals("name") || type.equals("\"char\"")) {
-            require(!exceedsBytes(type, text), column, "the value has more than " + maxBytes(type) + " bytes");
+            require(
+                    !exceedsBytes(type, text),
+                    column,
+                    "the value has more than " + maxBytes(type) + " bytes");
         } else if (!round && losesDigits(column, text)) {
             throw rejection(column, "the value has more digits" + Values.remedy());
         } else if (!round && type.startsWith("interval") && IntervalFields.loses(type, text)) {

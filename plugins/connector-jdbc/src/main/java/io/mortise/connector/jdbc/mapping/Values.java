@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc.mapping;
 
-import io.mortise.mapping.Surrogates;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Column.Kind;
 import io.mortise.mapping.RecordMappingException;
+import io.mortise.mapping.Surrogates;
 import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
@@ -101,7 +101,12 @@ final class Values {
 
     /** Drivers would replace half of a surrogate pair with a question mark. */
     private static String unicode(Column column, String text) throws RecordMappingException {
-if (Surrogates.hasUnpaired(text)) { throw new RecordMappingException("the value for column '" + column.name() + "' contains half of a surrogate pair, which is not valid Unicode"); }
+        if (Surrogates.hasUnpaired(text)) {
+            throw new RecordMappingException(
+                    "the value for column '"
+                            + column.name()
+                            + "' contains half of a surrogate pair, which is not valid Unicode");
+        }
         return text;
     }
 

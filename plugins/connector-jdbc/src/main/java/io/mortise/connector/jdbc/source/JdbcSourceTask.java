@@ -70,7 +70,9 @@ public final class JdbcSourceTask implements SourceTask {
         } catch (SQLException e) {
             throw Database.translated(
                     database.dialect(),
-                    settings.query().isEmpty() ? "cannot look up the tables" : "cannot run the query",
+                    settings.query().isEmpty()
+                            ? "cannot look up the tables"
+                            : "cannot run the query",
                     e);
         }
     }

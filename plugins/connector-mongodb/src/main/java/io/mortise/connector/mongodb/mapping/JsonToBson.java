@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.mapping;
 
-import io.mortise.mapping.Surrogates;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -13,6 +12,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.mapping.StrictUtf8;
+import io.mortise.mapping.Surrogates;
 
 import org.bson.BSONException;
 import org.bson.BsonArray;
@@ -201,7 +201,10 @@ public final class JsonToBson {
 
     /** The driver would store half of a surrogate pair as invalid UTF-8. */
     private static String unicode(String text) throws RecordMappingException {
-if (Surrogates.hasUnpaired(text)) { throw new RecordMappingException("a string contains half of a surrogate pair, which is not valid Unicode"); }
+        if (Surrogates.hasUnpaired(text)) {
+            throw new RecordMappingException(
+                    "a string contains half of a surrogate pair, which is not valid Unicode");
+        }
         return text;
     }
 

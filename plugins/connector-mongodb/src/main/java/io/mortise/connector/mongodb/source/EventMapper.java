@@ -99,8 +99,9 @@ final class EventMapper {
             exact = text.indexOf(REPLACEMENT_CHARACTER) < 0 || decodesExactly(content);
             value = text.getBytes(UTF_8);
         }
-        var record = new SourceRecord(
-                topic(event), -1, timestamp(event), key(event), value, headers, position);
+        var record =
+                new SourceRecord(
+                        topic(event), -1, timestamp(event), key(event), value, headers, position);
         return new Mapped(
                 record,
                 exact

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.testing.connector;
 
+import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
@@ -74,14 +75,29 @@ public final class SinkRun implements AutoCloseable {
         if (records.isEmpty()) {
             return false;
         }
-        harness.call(
-                "put",
-                () -> {
-                    task.put(List.copyOf(records), rejections);
-                    return true;
-                });
+        try {
+            harness.call(
+                    "put",
+                    () -> {
+                        task.put(List.copyOf(records), rejections);
+                        return true;
+                    });
+        } catch (PartialWriteException partial) {
+            commitWritten(
+                    records.subList(0, Math.max(0, records.indexOf(partial.firstUnwritten()))));
+            throw partial;
+        }
         next.putAll(behind);
         return true;
+    }
+
+    /** Commits the written start of a failed batch, so that a retry does not repeat it. */
+    private void commitWritten(List<SinkRecord> written) {
+        for (SinkRecord record : written) {
+            next.put(new SinkPartition(record.topic(), record.partition()), record.offset() + 1);
+        }
+        safe.putAll(next);
+        commit();
     }
 
     /** Flushes the task and records the positions that it reports as durable. */

@@ -42,7 +42,7 @@ public final class JavaProcess extends ChildProcess {
                                 classPath,
                                 mainClass));
         words.addAll(List.of(arguments));
-        super(new ProcessBuilder(words), log, Duration.ofMinutes(1));
+        super(new ProcessBuilder(words), log, Duration.ofMinutes(1), /* keepsInputOpen= */ true);
     }
 
     public boolean alive() {

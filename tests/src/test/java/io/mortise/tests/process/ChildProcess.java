@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A program that a test runs. It has no input, and its output and errors go to one file. */
+/** A program that a test runs. Its output and errors go to one file. */
 public class ChildProcess implements AutoCloseable {
     private static final Duration SHELL_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -37,12 +37,21 @@ public class ChildProcess implements AutoCloseable {
      */
     public ChildProcess(ProcessBuilder builder, @Nullable Path log, Duration timeout)
             throws IOException {
+        this(builder, log, timeout, false);
+    }
+
+    /** Starts a program whose input, if kept open, ends when the test's JVM exits. */
+    protected ChildProcess(
+            ProcessBuilder builder, @Nullable Path log, Duration timeout, boolean keepsInputOpen)
+            throws IOException {
         this.command = builder.command();
         this.log = log == null ? Files.createTempFile("mortise-process", ".log") : log;
         this.deletesLog = log == null;
         this.timeout = timeout;
         this.process = builder.redirectErrorStream(true).redirectOutput(this.log.toFile()).start();
-        process.getOutputStream().close();
+        if (!keepsInputOpen) {
+            process.getOutputStream().close();
+        }
     }
 
     /** Starts a command line in bash, as a user would type it. */

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,8 +78,8 @@ class KilledBrokerTest {
         Await.until(
                 "the broker",
                 () -> {
-assertThat(process.alive()).as(process.tail()).isTrue();
-return process.output().contains("is serving");
+                    assertThat(process.alive()).as(process.tail()).isTrue();
+                    return process.output().contains("is serving");
                 });
         return process;
     }

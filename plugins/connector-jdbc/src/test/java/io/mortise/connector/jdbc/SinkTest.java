@@ -316,9 +316,9 @@ class SinkTest {
                 set('a','b') | "a,b" | a,b | 3 | "A"
                 binary(2) | "YWI=" | ab | "YQ=="
                 char(4) | "a   " | a | "a "
-                tinytext | "%1$s " | %1$s\s | "%1$s  " | "%1$s \\n"
+                tinytext | "%1$s " | %1$s  | "%1$s  " | "%1$s \\n"
                 tinytext CHARACTER SET utf16 | "%1$s" | %1$s | "%1$s "
-                text | "a " | a\s | "%2$s  "
+                text | "a " | a  | "%2$s  "
                 """
                         .formatted("ü".repeat(127), "ü".repeat(32_767)));
     }

@@ -85,7 +85,7 @@ final class SourceTopics {
     /**
      * Returns the partition for a record.
      *
-     * @throws MisfitException if no partition can accept the record
+     * @throws UnroutableRecordException if no partition can accept the record
      * @throws RefusedException if the partition cannot be determined at present
      */
     TransactionalPartition place(SourceRecord record)

@@ -53,7 +53,7 @@ final class LineReader implements AutoCloseable {
      *
      * @param longest the maximum length of a line, in bytes
      * @param splitsAtCr whether every CR ends a line, so that CR LF yields an extra empty line
-     * @throws UnfitFileException if the file's byte order mark contradicts the character set
+     * @throws InvalidFileException if the file's byte order mark contradicts the character set
      */
     LineReader(Path path, Charset charset, int longest, boolean splitsAtCr) throws IOException {
         this.alwaysSplitsAtCr = splitsAtCr;
@@ -175,7 +175,7 @@ final class LineReader implements AutoCloseable {
      * Returns the next line without its line break, or null if there is none.
      *
      * @param last whether to return a final line that has no line break yet
-     * @throws UnfitLineException if the line is too long; the reader has then skipped it
+     * @throws InvalidLineException if the line is too long; the reader has then skipped it
      */
     @Nullable String next(boolean last) throws IOException {
         int from = 0;

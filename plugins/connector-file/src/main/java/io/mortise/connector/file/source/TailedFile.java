@@ -151,7 +151,7 @@ final class TailedFile implements AutoCloseable {
      * Returns the value of the next line, or null if there is none yet. Afterwards, {@link #place}
      * is the position after that line.
      *
-     * @throws UnfitLineException if the line is invalid; the next call continues after it
+     * @throws InvalidLineException if the line is invalid; the next call continues after it
      */
     byte @Nullable [] next() throws IOException {
         byte[] value = nextValue();
@@ -220,7 +220,7 @@ final class TailedFile implements AutoCloseable {
      *
      * @param start the position at which the first line begins
      * @return the whole row, or null if the continuation lines are not written yet
-     * @throws UnfitLineException if the quote is not closed; only the first line is skipped
+     * @throws InvalidLineException if the quote is not closed; only the first line is skipped
      */
     private @Nullable String continued(String first, Mark start) throws IOException {
         Mark second = lines.mark();

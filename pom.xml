@@ -285,6 +285,17 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-cluster</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-cluster</artifactId>
+                <version>${mortise.version}</version>
+                <type>test-jar</type>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-kernel-metadata</artifactId>
                 <version>${mortise.version}</version>
             </dependency>

@@ -28,6 +28,7 @@
         <module>metadata</module>
         <module>connectors</module>
         <module>host</module>
+        <module>cluster</module>
         <module>broker</module>
     </modules>
 

@@ -28,6 +28,10 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-cluster</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel-host</artifactId>
         </dependency>
         <dependency>

@@ -159,6 +159,17 @@
                         </configuration>
                     </execution>
                     <execution>
+                        <id>mortise-kernel-cluster</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/kernel/cluster/pom.xml</pomFile>
+                            <file>${mortise.root}/kernel/cluster/target/mortise-kernel-cluster-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>mortise-kernel-host</id>
                         <phase>validate</phase>
                         <goals>

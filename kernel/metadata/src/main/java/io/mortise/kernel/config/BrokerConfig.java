@@ -4,6 +4,8 @@ package io.mortise.kernel.config;
 
 import io.mortise.kernel.topic.TopicPolicy;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,6 +26,7 @@ import java.util.Map;
  * @param stateIndex the storage engine whose ordered key store holds idle sessions, or {@link
  *     #IN_MEMORY}
  * @param stateIndexWhere the file and line of {@code stateIndex}, for error messages
+ * @param cluster the cluster that this node belongs to, or null for a single node
  */
 public record BrokerConfig(
         int nodeId,
@@ -41,13 +44,52 @@ public record BrokerConfig(
         UsersFileMode usersFileMode,
         boolean requireSignedPlugins,
         String stateIndex,
-        String stateIndexWhere) {
+        String stateIndexWhere,
+        @Nullable ClusterConfig cluster) {
     /** The value of {@code state.index} that keeps everything on the heap. */
     public static final String IN_MEMORY = "memory";
 
     public BrokerConfig {
         listeners = Map.copyOf(listeners);
         plugins = Map.copyOf(plugins);
+    }
+
+    /** Creates the configuration of a node that belongs to no cluster. */
+    public BrokerConfig(
+            int nodeId,
+            int eventLoops,
+            Map<String, ListenerConfig> listeners,
+            TopicPolicy topics,
+            HeldMessagesConfig heldMessages,
+            LogsConfig logs,
+            Map<String, PluginSection> plugins,
+            ConnectorsConfig connectors,
+            MonitoringConfig monitoring,
+            MetadataConfig metadata,
+            boolean anonymous,
+            String anonymousWhere,
+            UsersFileMode usersFileMode,
+            boolean requireSignedPlugins,
+            String stateIndex,
+            String stateIndexWhere) {
+        this(
+                nodeId,
+                eventLoops,
+                listeners,
+                topics,
+                heldMessages,
+                logs,
+                plugins,
+                connectors,
+                monitoring,
+                metadata,
+                anonymous,
+                anonymousWhere,
+                usersFileMode,
+                requireSignedPlugins,
+                stateIndex,
+                stateIndexWhere,
+                null);
     }
 
     /** Returns the configuration that applies when there is no file. */
@@ -62,8 +104,8 @@ public record BrokerConfig(
     }
 
     /**
-     * Returns a copy for a second broker on the same machine, with free ports and with users.yaml
-     * in additive mode.
+     * Returns a copy for a second broker on the same machine, with free ports, without a cluster
+     * and with users.yaml in additive mode.
      */
     public BrokerConfig onFreePorts() {
         var free = new HashMap<String, ListenerConfig>();
@@ -84,7 +126,8 @@ public record BrokerConfig(
                 UsersFileMode.ADDITIVE,
                 requireSignedPlugins,
                 stateIndex,
-                stateIndexWhere);
+                stateIndexWhere,
+                null);
     }
 
     /** Returns a plugin's settings, which are empty if it has none. */

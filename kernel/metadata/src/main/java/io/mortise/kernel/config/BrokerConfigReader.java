@@ -68,7 +68,12 @@ public final class BrokerConfigReader {
                 security.choice("usersFile", UsersFileMode.class, UsersFileMode.ADDITIVE);
         boolean signed = security.flag("requireSignedPlugins", false);
         security.done();
-        MetadataConfig metadata = metadata(root.section("metadata"), nodeId);
+        Section metadataSection = root.section("metadata");
+        Carrier carrier = metadataSection.choice("carrier", Carrier.class, Carrier.LOCAL);
+        ClusterConfig cluster =
+                new ClusterReader(root.section("cluster"))
+                        .read(nodeId, carrier, listeners.values());
+        MetadataConfig metadata = metadata(metadataSection, carrier, nodeId);
         Section state = root.section("state");
         String index = state.text("index", BrokerConfig.IN_MEMORY);
         String indexWhere = where(state, "index", "state.index");
@@ -90,7 +95,8 @@ public final class BrokerConfigReader {
                 usersFileMode,
                 signed,
                 index,
-                indexWhere);
+                indexWhere,
+                cluster);
     }
 
     private void roles(Section root) throws ConfigException {
@@ -148,8 +154,8 @@ public final class BrokerConfigReader {
         return plugins;
     }
 
-    private MetadataConfig metadata(Section section, int nodeId) throws ConfigException {
-        Carrier carrier = section.choice("carrier", Carrier.class, Carrier.LOCAL);
+    private MetadataConfig metadata(Section section, Carrier carrier, int nodeId)
+            throws ConfigException {
         List<Peer> peers = new ArrayList<>();
         for (String peer : section.list("peers", List.of())) {
             peers.add(peer(section, peer));

@@ -246,7 +246,8 @@ final class BrokerConfigTest {
                 .ignoringFields("anonymousWhere")
                 .isEqualTo(BrokerConfig.defaults());
         String written =
-                shipped.replaceAll("(?m)^# ([a-z]\\w*: )", "$1")
+                shipped.replaceAll("(?s)#cluster:.*?\n\n", "")
+                        .replaceAll("(?m)^# ([a-z]\\w*: )", "$1")
                         .replaceAll("(?m)^#(  +[\\w.-]+:)", "$1")
                         .replaceAll("(?m)^ *(peers|clusterId):.*$", "");
         BrokerConfig config = read(written);

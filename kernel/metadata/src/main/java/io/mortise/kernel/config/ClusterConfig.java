@@ -1,0 +1,35 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.config;
+
+import io.mortise.kernel.config.MetadataConfig.Peer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The section {@code cluster} of mortise.yaml.
+ *
+ * @param peers all nodes, including this one, sorted by id. A peer's port carries Raft traffic, and
+ *     the peer link uses the next one. An IPv6 address has no brackets.
+ * @param key the path of the key file, absolute or relative to the configuration directory; null if
+ *     the nodes communicate without TLS, which is allowed only on loopback
+ * @param electionTimeoutMillis the minimum election timeout; the maximum is twice as long
+ */
+public record ClusterConfig(List<Peer> peers, @Nullable String key, int electionTimeoutMillis) {
+    public ClusterConfig {
+        peers = peers.stream().sorted(Comparator.comparingInt(Peer::id)).toList();
+    }
+
+    /** Formats an address as {@code host:port}, with an IPv6 address in brackets. */
+    public static String address(String host, int port) {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Formats a peer as it is written in {@code cluster.peers}. */
+    public static String format(Peer peer) {
+        return peer.id() + "@" + address(peer.host(), peer.port());
+    }
+}

@@ -1,0 +1,213 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.config;
+
+import static io.mortise.kernel.config.ClusterConfig.format;
+
+import io.mortise.kernel.config.MetadataConfig.Carrier;
+import io.mortise.kernel.config.MetadataConfig.Peer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the section {@code cluster} of mortise.yaml. It never resolves host names. */
+final class ClusterReader {
+    private static final Pattern PEER =
+            Pattern.compile(
+                    "(?<id>[0-9]{1,10})@(?:\\[(?<six>[^\\]\\s]*:[^\\]\\s]*)]|(?<host>[\\w.-]+))"
+                            + ":(?<port>[0-9]{1,9})");
+
+    /** The peer link needs the next port. */
+    private static final int MAX_PORT = 65_534;
+
+    private final Section section;
+
+    ClusterReader(Section section) {
+        this.section = section;
+    }
+
+    /** Returns the cluster's settings, or null if the section is absent or empty. */
+    @Nullable ClusterConfig read(int nodeId, Carrier carrier, Collection<ListenerConfig> listeners)
+            throws ConfigException {
+        if (section.keys().isEmpty()) {
+            return null;
+        }
+        section.only("peers", "preview", "key", "electionTimeoutMillis");
+        if (!section.flag("preview", false)) {
+            throw section.fault(
+                    "preview",
+                    "clustering is a preview, and its formats may change between releases. Set"
+                            + " 'preview: true' to accept that, or remove the section 'cluster'");
+        }
+        if (carrier == Carrier.RATIS) {
+            throw section.fault(
+                    "peers",
+                    "cannot be combined with 'metadata.carrier: ratis': remove either the section"
+                            + " 'cluster' or the section 'metadata'");
+        }
+        List<Peer> peers = peers();
+        checkDistinct(peers);
+        checkListeners(self(peers, nodeId), listeners);
+        String key = section.optional("key");
+        checkHosts(peers, key != null);
+        return new ClusterConfig(
+                peers,
+                key == null ? null : HomePath.of(section, "key", key),
+                section.integer("electionTimeoutMillis", 1_000, 300, 60_000));
+    }
+
+    private List<Peer> peers() throws ConfigException {
+        List<Peer> peers = new ArrayList<>();
+        for (String text : section.list("peers", List.of())) {
+            peers.add(peer(text));
+        }
+        if (peers.size() != 3 && peers.size() != 5) {
+            throw fault(
+                    "a cluster has 3 or 5 nodes, not %d: list every node as id@host:port",
+                    peers.size());
+        }
+        return peers;
+    }
+
+    private Peer peer(String text) throws ConfigException {
+        Matcher parts = PEER.matcher(text);
+        if (!parts.matches()
+                || Long.parseLong(parts.group("id")) > Integer.MAX_VALUE
+                || (parts.group("six") != null && literal(parts.group("six")) == null)) {
+            throw fault(
+                    "value '%s' is not allowed; allowed: a list such as [0@host:9100,"
+                            + " '1@[2001:db8::1]:9100', 2@10.0.0.3:9100]",
+                    text);
+        }
+        String host = parts.group(parts.group("six") == null ? "host" : "six");
+        int port = Integer.parseInt(parts.group("port"));
+        if (port < 1 || port > MAX_PORT) {
+            throw fault(
+                    "the port of '%s' is not allowed; allowed: 1 to %d, because a node also uses"
+                            + " the next port",
+                    text, MAX_PORT);
+        }
+        if (isWildcard(host)) {
+            throw fault(
+                    "'%s' has a wildcard address: write the address at which the other nodes"
+                            + " reach this node",
+                    text);
+        }
+        return new Peer(Integer.parseInt(parts.group("id")), host, port);
+    }
+
+    private void checkDistinct(List<Peer> peers) throws ConfigException {
+        for (int i = 0; i < peers.size(); i++) {
+            Peer peer = peers.get(i);
+            for (Peer earlier : peers.subList(0, i)) {
+                if (earlier.id() == peer.id()) {
+                    throw fault("the id %d is listed twice: give each node its own", peer.id());
+                }
+                if (isSameHost(earlier.host(), peer.host())
+                        && Math.abs(earlier.port() - peer.port()) <= 1) {
+                    throw fault(
+                            "the ports of %s and %s overlap, because a node also uses the next"
+                                    + " port: choose ports that differ by at least 2",
+                            format(earlier), format(peer));
+                }
+            }
+        }
+    }
+
+    private Peer self(List<Peer> peers, int nodeId) throws ConfigException {
+        for (Peer peer : peers) {
+            if (peer.id() == nodeId) {
+                return peer;
+            }
+        }
+        throw fault(
+                "this node (nodeId %d) is not listed: set nodeId to one of %s",
+                nodeId, peers.stream().map(Peer::id).toList());
+    }
+
+    private void checkListeners(Peer self, Collection<ListenerConfig> listeners)
+            throws ConfigException {
+        for (ListenerConfig listener : listeners) {
+            if (listener.enabled()
+                    && (listener.port() == self.port() || listener.port() == self.port() + 1)
+                    && listener.bind().stream()
+                            .anyMatch(bind -> isWildcard(bind) || isSameHost(bind, self.host()))) {
+                throw fault(
+                        "%s uses the ports %d and %d, but listeners.%s.port is %d: change one of"
+                                + " them",
+                        format(self),
+                        self.port(),
+                        self.port() + 1,
+                        listener.name(),
+                        listener.port());
+            }
+        }
+    }
+
+    private void checkHosts(List<Peer> peers, boolean hasKey) throws ConfigException {
+        List<Peer> local = peers.stream().filter(peer -> isLoopback(peer.host())).toList();
+        List<Peer> remote = peers.stream().filter(peer -> !isLoopback(peer.host())).toList();
+        if (remote.isEmpty()) {
+            return;
+        }
+        if (!local.isEmpty()) {
+            throw fault(
+                    "%s is on loopback, where %s cannot reach it: write addresses that all nodes"
+                            + " can reach",
+                    format(local.getFirst()), format(remote.getFirst()));
+        }
+        if (!hasKey) {
+            throw section.fault(
+                    "key",
+                    "is required, because "
+                            + format(remote.getFirst())
+                            + " is not on loopback. Run 'mortise cluster key' once, copy the file"
+                            + " to every node, and set 'key: cluster.key'");
+        }
+    }
+
+    private static boolean isLoopback(String host) {
+        InetAddress address = literal(host);
+        return address == null ? host.equalsIgnoreCase("localhost") : address.isLoopbackAddress();
+    }
+
+    private static boolean isWildcard(String host) {
+        InetAddress address = literal(host);
+        return address != null && address.isAnyLocalAddress();
+    }
+
+    private static boolean isSameHost(String first, String second) {
+        return canonical(first).equals(canonical(second));
+    }
+
+    private static String canonical(String host) {
+        if (host.equalsIgnoreCase("localhost")) {
+            return "127.0.0.1";
+        }
+        InetAddress address = literal(host);
+        return address == null ? host.toLowerCase(Locale.ROOT) : address.getHostAddress();
+    }
+
+    /** Parses an IP address, ignoring a {@code %} zone. Returns null for a host name. */
+    private static @Nullable InetAddress literal(String host) {
+        int zone = host.indexOf('%');
+        try {
+            return InetAddress.ofLiteral(zone < 0 ? host : host.substring(0, zone));
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    // Every caller passes a literal format.
+    @SuppressWarnings("AnnotateFormatMethod")
+    private ConfigException fault(String format, Object... arguments) {
+        return section.fault("peers", format.formatted(arguments));
+    }
+}

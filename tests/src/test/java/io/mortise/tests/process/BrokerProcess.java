@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -157,7 +158,7 @@ public final class BrokerProcess implements AutoCloseable {
     /** Starts it and does not wait. */
     public Process launch() throws IOException {
         lives++;
-        process = spawn(logFile());
+        process = spawn(logFile(lives));
         return process;
     }
 
@@ -204,7 +205,8 @@ public final class BrokerProcess implements AutoCloseable {
         return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
-    private boolean ready() throws InterruptedException {
+    /** Returns true if the admin port answers that the broker is ready. */
+    public boolean ready() throws InterruptedException {
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest request =
                     HttpRequest.newBuilder(
@@ -241,11 +243,29 @@ public final class BrokerProcess implements AutoCloseable {
      * @return the exit code
      */
     public int interrupt() throws IOException, InterruptedException {
-        int sent = new ProcessBuilder("kill", "-INT", Long.toString(pid())).start().waitFor();
-        if (sent != 0) {
-            throw new IllegalStateException("no broker to interrupt:\n" + log());
-        }
+        signal("INT");
         return awaitEnd();
+    }
+
+    /** Sends SIGSTOP. The process keeps its sockets open, but answers nothing. */
+    public void suspend() throws IOException, InterruptedException {
+        signal("STOP");
+    }
+
+    /** Sends SIGCONT, which ends a suspension. */
+    public void resume() throws IOException, InterruptedException {
+        signal("CONT");
+    }
+
+    private void signal(String name) throws IOException, InterruptedException {
+        if (new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start().waitFor() != 0) {
+            throw new IllegalStateException("no broker to send SIG" + name + " to:\n" + log());
+        }
+    }
+
+    /** Returns true if the process has been started and has not ended. */
+    public boolean isAlive() {
+        return process != null && process.isAlive();
     }
 
     private int awaitEnd() throws InterruptedException {
@@ -259,8 +279,17 @@ public final class BrokerProcess implements AutoCloseable {
 
     /** What this life printed so far. */
     public String log() {
+        return log(lives);
+    }
+
+    /** Returns the output of each life so far, the first life first. */
+    public List<String> logs() {
+        return IntStream.rangeClosed(1, lives).mapToObj(this::log).toList();
+    }
+
+    private String log(int life) {
         try {
-            return Files.readString(logFile());
+            return Files.readString(logFile(life));
         } catch (IOException e) {
             return "(no log: " + e + ")";
         }
@@ -314,8 +343,8 @@ public final class BrokerProcess implements AutoCloseable {
         return directory.resolve("data");
     }
 
-    private Path logFile() {
-        return directory.resolve("life-" + lives + ".log");
+    private Path logFile(int life) {
+        return directory.resolve("life-" + life + ".log");
     }
 
     public long pid() {
@@ -366,7 +395,7 @@ public final class BrokerProcess implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        if (process != null && process.isAlive()) {
+        if (isAlive()) {
             kill();
         }
     }

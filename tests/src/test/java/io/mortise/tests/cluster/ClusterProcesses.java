@@ -1,0 +1,250 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.cluster;
+
+import static java.util.stream.Collectors.joining;
+
+import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.BrokerProcess;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The nodes of a cluster, each a {@link BrokerProcess} on free loopback ports. A node is identified
+ * by its node id, from 0. A cluster of size 1 is a single node without a {@code cluster} section.
+ *
+ * <p>Any thread may ask for addresses. All other methods are for the test's thread.
+ */
+public final class ClusterProcesses implements AutoCloseable {
+    static final String HOST = "127.0.0.1";
+
+    /** Long enough for three brokers to start on a machine that runs several other tests. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int PORTS_PER_PEER = 2;
+    private static final int LOG_LINES_PER_LIFE = 60;
+
+    private enum State {
+        DOWN,
+        RUNNING,
+        SUSPENDED
+    }
+
+    /** A condition that may block while it is evaluated. */
+    public interface Condition {
+        boolean holds() throws InterruptedException;
+    }
+
+    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final List<State> states;
+
+    /** Prepares the nodes in subfolders of {@code directory}, but does not start them. */
+    public ClusterProcesses(Path directory, int size) throws IOException {
+        this(directory, size, "");
+    }
+
+    /**
+     * @param moreConfig further sections of every node's mortise.yaml
+     * @param clusterSettings further entries of the {@code cluster} section, such as {@code
+     *     "electionTimeoutMillis: 2000"}
+     */
+    public ClusterProcesses(Path directory, int size, String moreConfig, String... clusterSettings)
+            throws IOException {
+        String section = size == 1 ? "" : clusterSection(size, clusterSettings);
+        for (int id = 0; id < size; id++) {
+            String config = "nodeId: " + id + "\n" + section + moreConfig;
+            nodes.add(new BrokerProcess(directory.resolve("node-" + id), config));
+        }
+        states = new ArrayList<>(Collections.nCopies(size, State.DOWN));
+    }
+
+    private static String clusterSection(int size, String... settings) {
+        String peers =
+                IntStream.range(0, size)
+                        .mapToObj(id -> id + "@" + HOST + ":" + FreePorts.range(PORTS_PER_PEER))
+                        .collect(joining(", "));
+        var section = new StringBuilder("cluster:\n  peers: [" + peers + "]\n  preview: true\n");
+        for (String setting : settings) {
+            section.append("  ").append(setting).append('\n');
+        }
+        return section.toString();
+    }
+
+    /** Starts every node that is down, and waits until a node is active. */
+    public ClusterProcesses start() throws IOException, InterruptedException {
+        for (int id : ids(State.DOWN)) {
+            restart(id);
+        }
+        awaitActive();
+        return this;
+    }
+
+    /** Starts a node that is down, and returns without waiting for it. */
+    public void restart(int id) throws IOException {
+        transition(id, State.DOWN, State.RUNNING);
+        node(id).launch();
+    }
+
+    /** Kills a node with SIGKILL, and returns when its process has ended. */
+    public void kill(int id) throws InterruptedException {
+        states.set(id, State.DOWN);
+        node(id).kill();
+    }
+
+    /** Kills all nodes. Every node is sent SIGKILL before the first is waited for. */
+    public void killAll() throws InterruptedException {
+        List<BrokerProcess> alive = nodes.stream().filter(BrokerProcess::isAlive).toList();
+        for (BrokerProcess node : alive) {
+            ProcessHandle.of(node.pid()).ifPresent(ProcessHandle::destroyForcibly);
+        }
+        Collections.fill(states, State.DOWN);
+        for (BrokerProcess node : alive) {
+            node.kill();
+        }
+    }
+
+    /** Stops a node with SIGTERM, and returns its exit code. */
+    public int stop(int id) throws InterruptedException {
+        transition(id, State.RUNNING, State.DOWN);
+        return node(id).stop();
+    }
+
+    /** Suspends a node with SIGSTOP. */
+    public void suspend(int id) throws IOException, InterruptedException {
+        transition(id, State.RUNNING, State.SUSPENDED);
+        node(id).suspend();
+    }
+
+    /** Resumes a suspended node with SIGCONT. */
+    public void resume(int id) throws IOException, InterruptedException {
+        transition(id, State.SUSPENDED, State.RUNNING);
+        node(id).resume();
+    }
+
+    private void transition(int id, State from, State to) {
+        if (states.get(id) != from) {
+            throw new IllegalStateException(
+                    "Node " + id + " is " + states.get(id) + ", not " + from);
+        }
+        states.set(id, to);
+    }
+
+    /**
+     * Waits until exactly one running node is ready, and returns its id. A node that has just been
+     * resumed can report that it is ready until it learns of its successor.
+     */
+    public int awaitActive() throws InterruptedException {
+        List<Integer> ready = new ArrayList<>();
+        await(
+                "exactly one active node",
+                () -> {
+                    ready.clear();
+                    for (int id : ids(State.RUNNING)) {
+                        if (node(id).ready()) {
+                            ready.add(id);
+                        }
+                    }
+                    return ready.size() == 1;
+                });
+        return ready.getFirst();
+    }
+
+    /**
+     * Waits until a condition holds.
+     *
+     * @throws AssertionError with the logs of all nodes, after three minutes or as soon as a node
+     *     ends by itself
+     */
+    public void await(String what, Condition condition) throws InterruptedException {
+        if (!holdsEventually(condition)) {
+            throw failure("Timed out after " + TIMEOUT.toSeconds() + " s waiting for " + what);
+        }
+    }
+
+    /** Like {@link #await}, but returns false after the timeout. */
+    public boolean holdsEventually(Condition condition) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            for (int id : ids(State.RUNNING)) {
+                if (!node(id).isAlive()) {
+                    throw failure("Node " + id + " ended unexpectedly");
+                }
+            }
+            if (condition.holds()) {
+                return true;
+            }
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private List<Integer> ids(State state) {
+        return IntStream.range(0, size()).filter(id -> states.get(id) == state).boxed().toList();
+    }
+
+    public int size() {
+        return nodes.size();
+    }
+
+    public BrokerProcess node(int id) {
+        return nodes.get(id);
+    }
+
+    /** Returns one listener's port on each node, as in {@code ports(BrokerProcess::mqttPort)}. */
+    public List<Integer> ports(ToIntFunction<BrokerProcess> listener) {
+        return nodes.stream().map(listener::applyAsInt).toList();
+    }
+
+    /** Returns one listener's {@code host:port} on each node. */
+    public List<String> addresses(ToIntFunction<BrokerProcess> listener) {
+        return ports(listener).stream().map(port -> HOST + ":" + port).toList();
+    }
+
+    /** Returns the value of {@code bootstrap.servers} for Kafka clients. */
+    public String kafkaBootstrap() {
+        return String.join(",", addresses(BrokerProcess::kafkaPort));
+    }
+
+    /** Returns the name server addresses for RocketMQ's remoting clients. */
+    public String rocketMqNameServers() {
+        return String.join(";", addresses(BrokerProcess::rocketMqPort));
+    }
+
+    /** Returns an error whose message ends with {@link #logs}. */
+    public AssertionError failure(String message) {
+        return new AssertionError(message + "\n" + logs());
+    }
+
+    /** Returns the last lines that each node has logged in each of its lives. */
+    public String logs() {
+        var text = new StringBuilder();
+        for (int id = 0; id < size(); id++) {
+            List<String> logs = node(id).logs();
+            for (int life = 1; life <= logs.size(); life++) {
+                String state = life == logs.size() ? states.get(id).name() : "ended";
+                text.append("--- node %d, life %d (%s) ---\n".formatted(id, life, state));
+                List<String> lines = logs.get(life - 1).lines().toList();
+                lines.stream()
+                        .skip(Math.max(0, lines.size() - LOG_LINES_PER_LIFE))
+                        .forEach(line -> text.append(line).append('\n'));
+            }
+        }
+        return text.toString();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        killAll();
+    }
+}

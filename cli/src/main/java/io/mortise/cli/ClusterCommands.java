@@ -1,0 +1,15 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli;
+
+import picocli.CommandLine.Command;
+
+/** The {@code cluster} commands. */
+@Command(
+        name = "cluster",
+        description = "A cluster of several brokers (preview).",
+        mixinStandardHelpOptions = true,
+        subcommands = ClusterKeyCommand.class)
+final class ClusterCommands {
+    private ClusterCommands() {}
+}

@@ -1,0 +1,86 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+
+/** The command {@code cluster key}, which needs no running broker. */
+@Command(
+        name = "key",
+        description =
+                "Creates the key with which the nodes of a cluster authenticate each other. Run it"
+                        + " once, and copy the file to every node.",
+        mixinStandardHelpOptions = true)
+final class ClusterKeyCommand implements Callable<Integer> {
+    @Spec private @Nullable CommandSpec spec;
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "A new file (default: cluster.key in the configuration directory).")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--conf",
+            paramLabel = "DIR",
+            description =
+                    "The configuration directory (default: MORTISE_CONF, or conf beside bin).")
+    private @Nullable Path conf;
+
+    @Override
+    public Integer call() {
+        Path directory = configDirectory().toAbsolutePath().normalize();
+        Path target =
+                file == null ? directory.resolve("cluster.key") : file.toAbsolutePath().normalize();
+        write(target);
+        PrintWriter out = Printable.writer(requireNonNull(spec).commandLine().getOut());
+        out.println("Created " + target + ". Keep it secret: whoever has it can act as a node.");
+        out.println("1. Copy it to the configuration directory of every node.");
+        out.println("2. On each node, make the user that runs the broker its owner.");
+        out.println("3. Add this to the section 'cluster' of each node's mortise.yaml:");
+        out.println("     key: " + target.getFileName());
+        out.flush();
+        return 0;
+    }
+
+    private static void write(Path target) {
+        try {
+            ClusterKeyFile.create(target);
+        } catch (IOException failure) {
+            throw CommandFailure.refused(
+                    switch (failure) {
+                        case FileAlreadyExistsException _ ->
+                                target
+                                        + " already exists and was not changed. All nodes need the"
+                                        + " same key: copy this file, or name another one";
+                        case NoSuchFileException _ -> "there is no directory " + target.getParent();
+                        case AccessDeniedException _ -> "no permission to write " + target;
+                        default -> "cannot write " + target + ": " + failure.getMessage();
+                    });
+        }
+    }
+
+    private Path configDirectory() {
+        if (conf != null) {
+            return conf;
+        }
+        String launcher = System.getProperty("mortise.conf", System.getenv("MORTISE_CONF"));
+        return Path.of(launcher == null || launcher.isEmpty() ? "conf" : launcher);
+    }
+}

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * and supports only PKCS#8 keys, while cert-manager writes PKCS#1 and SEC 1. Errors are thrown as
  * {@link IllegalArgumentException}, whose message continues a sentence that begins "the file".
  */
-final class PemParser {
+public final class PemParser {
     private static final Pattern BEGIN = Pattern.compile("-+BEGIN ([A-Z0-9 ]+)-+");
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
@@ -35,7 +35,7 @@ final class PemParser {
     private PemParser() {}
 
     /** Returns the certificates in file order. Throws if there is none. */
-    static X509Certificate[] certificates(String pem) {
+    public static X509Certificate[] certificates(String pem) {
         List<X509Certificate> found = new ArrayList<>();
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -52,6 +52,15 @@ final class PemParser {
 
     /** Returns the first private key, which must match {@code certificate}. */
     static PrivateKey key(String pem, X509Certificate certificate) {
+        return key(pem, certificate, "the first certificate in tls.certificate");
+    }
+
+    /**
+     * Returns the first private key, which must match {@code certificate}.
+     *
+     * @param certificateName how error messages refer to the certificate
+     */
+    public static PrivateKey key(String pem, X509Certificate certificate, String certificateName) {
         Block block = blocks(pem, "PRIVATE KEY").getFirst();
         if (block.label().startsWith("ENCRYPTED") || block.text().contains("Proc-Type:")) {
             throw new IllegalArgumentException(
@@ -59,7 +68,7 @@ final class PemParser {
         }
         PublicKey known = certificate.getPublicKey();
         byte[] der = block.label().equals("PRIVATE KEY") ? block.der() : pkcs8(block.der(), known);
-        String foreign = "does not hold the key of the first certificate in tls.certificate";
+        String foreign = "does not hold the key of " + certificateName;
         try {
             PrivateKey key =
                     KeyFactory.getInstance(known.getAlgorithm())

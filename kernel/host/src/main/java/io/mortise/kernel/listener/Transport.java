@@ -8,9 +8,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 
 import java.util.List;
@@ -29,6 +32,13 @@ enum Transport {
         return switch (this) {
             case EPOLL -> new EpollServerSocketChannel();
             case NIO -> new NioServerSocketChannel();
+        };
+    }
+
+    SocketChannel clientChannel() {
+        return switch (this) {
+            case EPOLL -> new EpollSocketChannel();
+            case NIO -> new NioSocketChannel();
         };
     }
 

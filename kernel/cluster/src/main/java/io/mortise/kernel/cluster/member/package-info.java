@@ -1,9 +1,14 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members of a cluster.
+ * The members of a cluster: the identity of this node's data directory, the founding of the
+ * cluster, and the status of the other nodes. The files are described in
+ * docs/internals/cluster-formats.md.
  *
- * <p>Imports nothing else of the kernel.
+ * <p>An identity is durable before another node learns it, a stored member list never changes, and
+ * an empty directory never takes the place of a member ({@code PeerIdentityTest}).
+ *
+ * <p>Imports {@code cluster.peer}, {@code config} and {@code directory}.
  */
 @NullMarked
 package io.mortise.kernel.cluster.member;

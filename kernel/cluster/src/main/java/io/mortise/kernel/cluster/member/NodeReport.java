@@ -1,0 +1,39 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.cluster.member;
+
+import io.mortise.spi.broker.Broker.Endpoint;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The state that a node reports to its peers. This package transports it without interpreting it.
+ *
+ * @param version the node's release
+ * @param role the node's role in the cluster
+ * @param term the node's current Raft term
+ * @param appliedIndex the index of the last Raft entry that the node has applied
+ * @param fullDisk a description of the node's full disk, or null if no disk is full
+ * @param engines the names of the storage engines that the node runs
+ * @param endpoints the addresses at which clients reach the node
+ * @param settings the settings that other nodes compare with their own
+ */
+public record NodeReport(
+        String version,
+        String role,
+        long term,
+        long appliedIndex,
+        @Nullable String fullDisk,
+        Set<String> engines,
+        List<Endpoint> endpoints,
+        Map<String, String> settings) {
+    public NodeReport {
+        engines = Set.copyOf(engines);
+        endpoints = List.copyOf(endpoints);
+        settings = Map.copyOf(settings);
+    }
+}

@@ -1,0 +1,191 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.cluster.member;
+
+import io.mortise.kernel.cluster.peer.FrameKind;
+import io.mortise.kernel.cluster.peer.PeerClient;
+import io.mortise.kernel.cluster.peer.PeerException;
+import io.mortise.kernel.config.ClusterConfig;
+import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.spi.runtime.Clock;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Polls one other node and keeps its status. Thread-safe; its lock is never held during I/O. */
+final class PeerMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
+    private static final long UNREACHABLE_SECONDS = 2;
+
+    private final Peer peer;
+    private final PeerClient client;
+    private final MemberStore store;
+    private final Clock clock;
+    private final Runnable onResponse;
+
+    private boolean polling;
+    private boolean stopped;
+
+    /** The last response, or null if there is none or an incompatible node has answered since. */
+    private @Nullable StatusResponse response;
+
+    private long responseNanos;
+    private @Nullable NodeReport report;
+    private long clockSkewMillis;
+
+    /** Why the last poll failed, or null if it succeeded. */
+    private @Nullable String failure = "it has not answered yet";
+
+    private boolean loggedReachable;
+    private @Nullable String loggedError;
+
+    /** Creates a monitor that calls {@code onResponse} on the event loop after each response. */
+    PeerMonitor(Peer peer, PeerClient client, MemberStore store, Clock clock, Runnable onResponse) {
+        this.peer = peer;
+        this.client = client;
+        this.store = store;
+        this.clock = clock;
+        this.onResponse = onResponse;
+    }
+
+    Peer peer() {
+        return peer;
+    }
+
+    /** Sends a request unless one is pending. May block to resolve the host name. */
+    void poll() {
+        if (beginPoll()) {
+            long sentMillis = clock.wallMillis();
+            var _ =
+                    client.request(FrameKind.STATUS, new byte[0])
+                            .whenComplete((json, error) -> completePoll(sentMillis, json, error));
+        }
+    }
+
+    private synchronized boolean beginPoll() {
+        if (stopped) {
+            return false;
+        }
+        logReachability();
+        boolean idle = !polling;
+        polling = true;
+        return idle;
+    }
+
+    private void completePoll(long sentMillis, byte[] json, @Nullable Throwable error) {
+        if (error != null) {
+            PeerException cause = PeerException.of(error);
+            recordFailure(String.valueOf(cause.getMessage()), cause.needsOperator());
+            return;
+        }
+        try {
+            recordResponse(StatusResponse.decode(json), sentMillis);
+            onResponse.run();
+        } catch (IOException invalid) {
+            LOG.debug("Cannot decode the status of node {}", peer.id(), invalid);
+            recordFailure("its status cannot be read: run the same release on every node", true);
+        }
+    }
+
+    private synchronized void recordFailure(String reason, boolean needsOperator) {
+        polling = false;
+        failure = reason;
+        if (needsOperator) {
+            response = null;
+            logError(reason);
+        }
+    }
+
+    private synchronized void recordResponse(StatusResponse received, long sentMillis) {
+        polling = false;
+        failure = null;
+        response = received;
+        responseNanos = clock.nanoTime();
+        String mismatch = mismatch(received);
+        if (mismatch != null) {
+            logError(mismatch);
+            return;
+        }
+        if (received.report() != null) {
+            report = received.report();
+        }
+        // The peer read its clock between the two local readings. Assuming the midpoint would
+        // mistake a slow handshake or a pause for skew.
+        long peerMillis = received.wallMillis();
+        clockSkewMillis =
+                peerMillis - Math.max(sentMillis, Math.min(peerMillis, clock.wallMillis()));
+        loggedError = null;
+        logReachability();
+    }
+
+    /** Returns why the responding node is not the expected member, or null if it is. */
+    private @Nullable String mismatch(StatusResponse received) {
+        if (received.nodeId() != peer.id()) {
+            return "node %d answers at its address: correct cluster.peers or that node's nodeId"
+                    .formatted(received.nodeId());
+        }
+        Map<Integer, String> members = store.members();
+        if (members.isEmpty()) {
+            return null;
+        }
+        if (!received.members().isEmpty() && !received.members().equals(members)) {
+            return "it belongs to another cluster: correct cluster.peers, or start it with the data"
+                    + " directory that it had in this cluster";
+        }
+        if (!received.directoryId().equals(members.get(peer.id()))) {
+            return "it has a new data directory, and replacing a disk is not supported yet: start"
+                    + " it with its original data directory";
+        }
+        return null;
+    }
+
+    synchronized PeerStatus status() {
+        String problem = problem();
+        return new PeerStatus(peer.id(), problem == null, report, clockSkewMillis, problem);
+    }
+
+    /** Returns the response to the last poll, or null if that poll failed or is too long ago. */
+    synchronized @Nullable StatusResponse currentResponse() {
+        return failure == null && isRecent() ? response : null;
+    }
+
+    /** Ends polling and logging, so that closing the link is not reported as a lost peer. */
+    synchronized void stop() {
+        stopped = true;
+    }
+
+    private @Nullable String problem() {
+        if (response != null && isRecent()) {
+            return mismatch(response);
+        }
+        return failure != null ? failure : "it has not answered for " + UNREACHABLE_SECONDS + " s";
+    }
+
+    private boolean isRecent() {
+        return clock.nanoTime() - responseNanos < TimeUnit.SECONDS.toNanos(UNREACHABLE_SECONDS);
+    }
+
+    private void logReachability() {
+        String problem = problem();
+        if (problem == null && !loggedReachable) {
+            LOG.info("Node {} is reachable", ClusterConfig.format(peer));
+        } else if (problem != null && loggedReachable) {
+            LOG.warn("Node {} is unreachable: {}", ClusterConfig.format(peer), problem);
+        }
+        loggedReachable = problem == null;
+    }
+
+    /** Logs a problem once, until the peer has been reachable again or the problem changes. */
+    private void logError(String problem) {
+        if (!stopped && !problem.equals(loggedError)) {
+            LOG.error("Cannot work with node {}, because {}", ClusterConfig.format(peer), problem);
+            loggedError = problem;
+            loggedReachable = false;
+        }
+    }
+}

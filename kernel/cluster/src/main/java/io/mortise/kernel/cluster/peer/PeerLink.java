@@ -1,0 +1,188 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.cluster.peer;
+
+import io.mortise.kernel.cluster.peer.FrameCodec.Frame;
+import io.mortise.kernel.listener.DedicatedLoop;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLContext;
+
+/**
+ * This node's end of the peer link: a port that answers requests, and clients that send requests to
+ * other nodes. All sockets share one event loop. Thread-safe.
+ *
+ * <p>Failures of accepted connections are logged only at DEBUG, because anyone can cause them. A
+ * misconfigured peer is reported by the caller of the {@link PeerClient} that connects to it.
+ */
+public final class PeerLink implements AutoCloseable {
+    static final int MAX_CONNECTIONS = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Answers the requests of other nodes. */
+    public interface Responder {
+        /** Returns the payload of the response. Runs on the event loop and must not block. */
+        byte[] respond(FrameKind kind, byte[] request);
+    }
+
+    private final @Nullable SSLContext tls;
+    private final Responder responder;
+    private final Duration idleTimeout;
+    private final DedicatedLoop loop;
+
+    /** The number of accepted connections. Accessed only on the event loop. */
+    private int connections;
+
+    private PeerLink(@Nullable ClusterKey key, Responder responder, Duration idleTimeout) {
+        this.tls = key == null ? null : key.newContext();
+        this.responder = responder;
+        this.idleTimeout = idleTimeout;
+        this.loop = new DedicatedLoop("peer-link");
+    }
+
+    /**
+     * Binds the link's port.
+     *
+     * @param key the key for mutual TLS, or null for plaintext
+     * @throws RefusedException if the address cannot be bound
+     */
+    public static PeerLink open(
+            String host, int port, @Nullable ClusterKey key, Responder responder) {
+        return open(host, port, key, responder, IDLE_TIMEOUT);
+    }
+
+    static PeerLink open(
+            String host,
+            int port,
+            @Nullable ClusterKey key,
+            Responder responder,
+            Duration idleTimeout) {
+        var link = new PeerLink(key, responder, idleTimeout);
+        try {
+            link.bind(host, port);
+            return link;
+        } catch (RuntimeException failure) {
+            link.close();
+            throw failure;
+        }
+    }
+
+    private void bind(String host, int port) {
+        var address = new InetSocketAddress(host, port);
+        if (address.isUnresolved()) {
+            throw bindRefusal(host, port, "the host name is unknown");
+        }
+        ChannelFactory<ServerChannel> channels = loop::newServerChannel;
+        ChannelFuture bound =
+                new ServerBootstrap()
+                        .group(loop.eventLoop())
+                        .channelFactory(channels)
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childHandler(
+                                new ChannelInitializer<>() {
+                                    @Override
+                                    protected void initChannel(Channel channel) {
+                                        accept(channel);
+                                    }
+                                })
+                        .bind(address)
+                        .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw bindRefusal(host, port, String.valueOf(bound.cause().getMessage()));
+        }
+    }
+
+    private static RefusedException bindRefusal(String host, int port, String cause) {
+        String problem =
+                cause.contains("in use")
+                        ? "is in use by another program: stop that program, or change this node's"
+                                + " port on every node"
+                        : "cannot be bound ("
+                                + cause
+                                + "): check that nodeId selects the entry of this machine";
+        return new RefusedException(
+                Reason.INVALID_CONFIG,
+                "cluster.peers: port %d on %s, which the peer link needs in addition to port %d, %s"
+                        .formatted(port, host, port - 1, problem));
+    }
+
+    private void accept(Channel channel) {
+        if (connections >= MAX_CONNECTIONS) {
+            LOG.debug("Closing {}: the peer link has {} connections", channel, connections);
+            var _ = channel.close();
+            return;
+        }
+        connections++;
+        channel.closeFuture().addListener(_ -> connections--);
+        // The timeout follows the codec, so only a complete frame resets it. It therefore also
+        // limits the greeting, the TLS handshake and a frame that arrives byte by byte.
+        channel.pipeline()
+                .addLast(
+                        new GreetingHandler(tls, false),
+                        new FrameCodec(),
+                        new ReadTimeoutHandler(idleTimeout.toMillis(), TimeUnit.MILLISECONDS),
+                        new RequestHandler());
+    }
+
+    /** Creates a client for another node's link. It connects when it sends its first request. */
+    public PeerClient client(String host, int port) {
+        return client(host, port, REQUEST_TIMEOUT);
+    }
+
+    PeerClient client(String host, int port, Duration timeout) {
+        return new PeerClient(loop, tls, host, port, timeout);
+    }
+
+    /** Closes the port and all connections, and joins the event loop. */
+    @Override
+    public void close() {
+        loop.close();
+    }
+
+    private final class RequestHandler extends SimpleChannelInboundHandler<Frame> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, Frame request) {
+            if (!context.channel().isWritable()) {
+                // A client waits for each response, so this one is not reading them.
+                var _ = context.close();
+                return;
+            }
+            byte[] response = responder.respond(request.kind(), request.payload());
+            context.writeAndFlush(new Frame(request.kind(), response))
+                    .addListener(
+                            written -> {
+                                if (!written.isSuccess()) {
+                                    exceptionCaught(context, written.cause());
+                                }
+                            });
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            LOG.debug("Closing peer link connection {}", context.channel(), cause);
+            var _ = context.close();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.cluster.member;
+
+import static io.mortise.kernel.cluster.member.TestCluster.awaitProblem;
+import static io.mortise.kernel.cluster.member.TestCluster.awaitReachable;
+import static io.mortise.kernel.cluster.member.TestCluster.founded;
+import static io.mortise.kernel.cluster.member.TestCluster.freePeers;
+import static io.mortise.kernel.cluster.member.TestCluster.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mortise.kernel.cluster.peer.TestKeys;
+import io.mortise.spi.RefusedException;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+final class PeerIdentityTest {
+    private final TestCluster cluster = new TestCluster();
+
+    @TempDir private Path root;
+
+    @AfterEach
+    void closeCluster() {
+        cluster.close();
+    }
+
+    @Test
+    void threeNodesStoreTheSameList() throws Exception {
+        cluster.key = TestKeys.load(root, TestKeys.FIRST);
+        List<Members> nodes = cluster.found(root);
+        List<Member> members = founded(nodes.getFirst());
+        assertThat(members).extracting(Member::nodeId).containsExactly(0, 1, 2);
+        assertThat(members).extracting(Member::directoryId).doesNotHaveDuplicates();
+        assertThat(founded(nodes.get(1))).isEqualTo(members);
+        assertThat(founded(nodes.get(2))).isEqualTo(members);
+    }
+
+    @Test
+    void foundingWaitsForAllNodes() throws Exception {
+        Members first = cluster.open(0, root.resolve("0"));
+        Members second = cluster.open(1, root.resolve("1"));
+        awaitReachable(first, 1);
+        awaitProblem(first, 2, "refused");
+        assertThat(first.founded().toCompletableFuture()).isNotDone();
+        Members late = cluster.open(2, root.resolve("2"));
+        assertThat(founded(late)).isEqualTo(founded(first)).isEqualTo(founded(second));
+    }
+
+    @Test
+    void closeEndsTheWait() throws Exception {
+        Members alone = cluster.open(0, root);
+        alone.close();
+        assertThatThrownBy(() -> founded(alone)).hasMessageContaining("SHUTTING_DOWN");
+    }
+
+    @Test
+    void restartNeedsNoPeerAndTakesAddressesFromTheConfiguration() throws Exception {
+        List<Members> nodes = cluster.found(root);
+        List<String> ids = founded(nodes.getFirst()).stream().map(Member::raftId).toList();
+        nodes.forEach(Members::close);
+        cluster.peers = freePeers(0, 1, 2);
+        Members restarted = cluster.open(1, root.resolve("1"));
+        assertThat(restarted.founded().toCompletableFuture()).isDone();
+        assertThat(founded(restarted)).extracting(Member::raftId).isEqualTo(ids);
+        assertThat(founded(restarted).getFirst().port()).isEqualTo(cluster.peers.getFirst().port());
+    }
+
+    @Test
+    void nodeThatMissedTheFoundingAdoptsTheListOfOnePeer() throws Exception {
+        List<Members> nodes = cluster.found(root);
+        nodes.get(1).close();
+        nodes.get(2).close();
+        Files.delete(root.resolve("2/members"));
+        assertThat(founded(cluster.open(2, root.resolve("2"))))
+                .isEqualTo(founded(nodes.getFirst()));
+    }
+
+    @Test
+    void emptyDiskIsRefused() throws Exception {
+        List<Members> nodes = cluster.found(root);
+        nodes.get(2).close();
+        Members replaced = cluster.open(2, root.resolve("empty"));
+        assertThatThrownBy(() -> founded(replaced))
+                .hasCauseInstanceOf(RefusedException.class)
+                .hasMessageContainingAll("never votes under an old id", "not supported yet");
+        assertThat(root.resolve("empty/members")).doesNotExist();
+        awaitProblem(nodes.getFirst(), 2, "new data directory");
+    }
+
+    @Test
+    void majorityOfEmptyDisksFoundsNoSecondCluster() throws Exception {
+        cluster.found(root).forEach(Members::close);
+        Members first = cluster.open(1, root.resolve("empty1"));
+        Members second = cluster.open(2, root.resolve("empty2"));
+        awaitReachable(first, 2);
+        cluster.open(0, root.resolve("0"));
+        assertThatThrownBy(() -> founded(first)).hasMessageContaining("never votes");
+        assertThatThrownBy(() -> founded(second)).hasMessageContaining("never votes");
+    }
+
+    @Test
+    void differentPeerListsAreRefusedAtFounding() throws Exception {
+        Members first = cluster.open(0, root.resolve("0"));
+        cluster.peers =
+                List.of(cluster.peers.get(0), cluster.peers.get(1), freePeers(2).getFirst());
+        cluster.open(1, root.resolve("1"));
+        assertThatThrownBy(() -> founded(first))
+                .hasMessageContainingAll("cluster.peers", "on node 1", "same list");
+    }
+
+    @Test
+    void changedNodeIdsAreRefused() throws Exception {
+        cluster.found(root).forEach(Members::close);
+        assertThatThrownBy(() -> cluster.open(1, root.resolve("0")))
+                .hasMessageContaining("belongs to node 0");
+        cluster.peers = freePeers(0, 1, 3);
+        assertThatThrownBy(() -> cluster.open(0, root.resolve("0")))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContainingAll("[0, 1, 3]", "[0, 1, 2]", "not supported yet");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "members"})
+    void damagedFileIsRefusedAndKept(String name) throws Exception {
+        cluster.found(root).forEach(Members::close);
+        Path file = root.resolve("0").resolve(name);
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(file, bytes);
+        assertThatThrownBy(() -> cluster.open(0, root.resolve("0")))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContainingAll("cluster/" + name, "is damaged");
+        assertThat(file).hasBinaryContent(bytes);
+    }
+
+    @Test
+    void missingIdentityIsNotRecreated() throws Exception {
+        cluster.found(root).forEach(Members::close);
+        Files.delete(root.resolve("0/identity"));
+        assertThatThrownBy(() -> cluster.open(0, root.resolve("0")))
+                .hasMessageContaining("is missing");
+        assertThat(root.resolve("0/identity")).doesNotExist();
+    }
+
+    @Test
+    void nodeOfAnotherClusterIsUnreachable() throws Exception {
+        cluster.found(root.resolve("a")).forEach(Members::close);
+        cluster.found(root.resolve("b")).forEach(Members::close);
+        Members node = cluster.open(0, root.resolve("a/0"));
+        cluster.open(1, root.resolve("b/1"));
+        awaitProblem(node, 1, "belongs to another cluster");
+        assertThat(status(node, 1).reachable()).isFalse();
+        assertThat(status(node, 1).report()).isNull();
+    }
+}

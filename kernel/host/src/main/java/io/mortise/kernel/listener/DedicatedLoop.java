@@ -1,0 +1,59 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.listener;
+
+import io.mortise.kernel.listener.Transport.LoopThreads;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.SocketChannel;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** One event loop for sockets that belong to the kernel rather than to a plugin. Thread-safe. */
+public final class DedicatedLoop implements AutoCloseable {
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Transport transport = Transport.best();
+    private final LoopThreads threads;
+    private final EventLoopGroup group;
+
+    /** Creates a loop whose thread is named {@code mortise-<name>-1}. */
+    public DedicatedLoop(String name) {
+        threads = new LoopThreads(name, DedicatedLoop.class.getClassLoader());
+        group = transport.group(1, threads);
+    }
+
+    public EventLoop eventLoop() {
+        return group.next();
+    }
+
+    /** Creates a server channel that can be registered with this loop. */
+    public ServerSocketChannel newServerChannel() {
+        return transport.serverChannel();
+    }
+
+    /** Creates a client channel that can be registered with this loop. */
+    public SocketChannel newClientChannel() {
+        return transport.clientChannel();
+    }
+
+    /**
+     * Closes all channels of the loop and joins its thread, without a quiet period. An interrupt
+     * does not end the wait, because callers rely on the ports being free. Must not be called on
+     * the loop.
+     */
+    @Override
+    public void close() {
+        group.shutdownGracefully(0, 2, TimeUnit.SECONDS)
+                .awaitUninterruptibly(JOIN_TIMEOUT.toMillis());
+        try {
+            for (Thread thread : threads.made()) {
+                thread.join(JOIN_TIMEOUT);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

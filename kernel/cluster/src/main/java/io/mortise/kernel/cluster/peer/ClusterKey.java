@@ -74,12 +74,12 @@ public final class ClusterKey {
 
     /** Returns an {@link X509ExtendedKeyManager} for both clients and servers. */
     public KeyManager keyManager() {
-        return new SingleKeyManager();
+        return new SingleCredential();
     }
 
     /** Returns an {@link X509ExtendedTrustManager} that trusts only this key's certificate. */
     public TrustManager trustManager() {
-        return new PinningTrustManager();
+        return new PinnedTrust();
     }
 
     SSLContext newContext() {
@@ -94,7 +94,7 @@ public final class ClusterKey {
     }
 
     /** Offers the key whichever issuers the peer asks for, so that the peer detects a mismatch. */
-    private final class SingleKeyManager extends X509ExtendedKeyManager {
+    private final class SingleCredential extends X509ExtendedKeyManager {
         private static @Nullable String alias(String... keyTypes) {
             return Arrays.asList(keyTypes).contains(ALGORITHM) ? "cluster" : null;
         }
@@ -150,7 +150,7 @@ public final class ClusterKey {
     }
 
     /** JSSE would wrap a plain {@code X509TrustManager} in one that checks the host name. */
-    private final class PinningTrustManager extends X509ExtendedTrustManager {
+    private final class PinnedTrust extends X509ExtendedTrustManager {
         private void check(X509Certificate[] chain) throws CertificateException {
             if (chain.length == 0 || !chain[0].equals(certificate)) {
                 throw new CertificateException("the peer has a different cluster.key");

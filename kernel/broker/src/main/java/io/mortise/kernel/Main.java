@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
@@ -211,7 +212,11 @@ public final class Main {
         if (users != null) {
             builder.users(users);
         }
-        untilEnded(builder.start());
+        EmbeddedBroker broker = builder.start();
+        if (conf(directories).config().cluster() == null) {
+            logReadiness(broker);
+        }
+        untilEnded(broker);
         return 0;
     }
 
@@ -240,7 +245,6 @@ public final class Main {
 
     private static void untilEnded(EmbeddedBroker broker) throws IOException, InterruptedException {
         Logger log = LoggerFactory.getLogger(Main.class);
-        logReadiness(broker);
         var ended = new CountDownLatch(1);
         var stopping =
                 new Thread(
@@ -253,6 +257,11 @@ public final class Main {
                         },
                         "mortise-stop");
         Runtime.getRuntime().addShutdownHook(stopping);
+        try {
+            broker.terminated().toCompletableFuture().join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RefusedException refused ? refused : failed;
+        }
         ended.await();
     }
 

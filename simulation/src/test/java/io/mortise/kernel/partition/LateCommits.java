@@ -47,7 +47,8 @@ public final class LateCommits implements CommitRule {
                 metrics,
                 threads,
                 leadership,
-                new LateCommits(scheduler));
+                new LateCommits(scheduler),
+                null);
     }
 
     @Override

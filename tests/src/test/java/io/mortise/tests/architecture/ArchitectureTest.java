@@ -186,7 +186,8 @@ final class ArchitectureTest {
         }
     }
 
-    private static final Set<String> RATIS = Set.of("io.mortise.kernel.metadata.ratis");
+    private static final Set<String> RATIS =
+            Set.of("io.mortise.kernel.metadata.ratis", "io.mortise.kernel.cluster.ratis");
 
     /** Kafka's messages, records and requests are free within the bundle, its machinery is not. */
     private static final List<String> KAFKA_INNARDS =

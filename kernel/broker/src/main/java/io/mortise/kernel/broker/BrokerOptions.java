@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.LogsConfig;
 import io.mortise.kernel.config.UsersFile;
@@ -76,6 +78,31 @@ record BrokerOptions(
         }
     }
 
+    /**
+     * Reads the key of the cluster. Returns null if none is configured.
+     *
+     * @throws RefusedException if the file is unreadable or invalid
+     */
+    @Nullable ClusterKey clusterKey() {
+        ClusterConfig cluster = config.cluster();
+        String name = cluster == null ? null : cluster.key();
+        return name == null ? null : ClusterKey.load(confDirectory().resolve(name));
+    }
+
+    private Path confDirectory() {
+        return conf == null ? home.resolve("conf") : conf.path();
+    }
+
+    /** Returns true if the start imports RabbitMQ's definitions. */
+    boolean importsDefinitions() {
+        return config.plugin("protocol-amqp").settings().containsKey("definitionsFile");
+    }
+
+    /** Returns the engine that stores idle sessions, or an empty string if they stay in memory. */
+    String stateIndex() {
+        return config.stateIndex().equals(BrokerConfig.IN_MEMORY) ? "" : config.stateIndex();
+    }
+
     /** Returns the configured limits and intervals of the logs. */
     PartitionOptions partitions() {
         LogsConfig logs = config.logs();
@@ -109,10 +136,10 @@ record BrokerOptions(
     /** Returns the resolver for the secrets that connector settings may refer to. */
     SecretReferences secrets() {
         List<String> configured = config.connectors().secretDirectories();
-        Path beside = conf == null ? home.resolve("conf") : conf.path();
+
         List<Path> directories =
                 configured.isEmpty()
-                        ? List.of(beside.resolve("secrets"))
+                        ? List.of(confDirectory().resolve("secrets"))
                         : configured.stream().map(home::resolve).toList();
         return new SecretReferences(
                 new ConfinedFiles(

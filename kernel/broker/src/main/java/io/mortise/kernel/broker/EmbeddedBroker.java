@@ -26,8 +26,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * A complete broker inside this process. By default it runs the plugins of the class path, listens
@@ -38,14 +41,33 @@ import java.util.function.Predicate;
  *     int port = broker.port("mqtt");
  * }
  * }</pre>
+ *
+ * <p>With a section {@code cluster} in its configuration, the broker is a member of a cluster. It
+ * then serves clients only while it {@linkplain #isActive is active}, and the objects that its
+ * methods return are replaced whenever it loses leadership.
  */
 public final class EmbeddedBroker implements AutoCloseable {
     private static final Duration READY_WITHIN = Duration.ofSeconds(60);
 
-    private final BrokerLifecycle lifecycle;
+    private final Supplier<BrokerLifecycle> lifecycle;
+    private final Runnable stop;
+    private final CompletionStage<Void> terminated;
 
-    private EmbeddedBroker(BrokerLifecycle lifecycle) {
-        this.lifecycle = lifecycle;
+    private EmbeddedBroker(BrokerLifecycle single) {
+        var closed = new CompletableFuture<Void>();
+        this.lifecycle = () -> single;
+        this.stop =
+                () -> {
+                    single.close();
+                    closed.complete(null);
+                };
+        this.terminated = closed;
+    }
+
+    private EmbeddedBroker(MemberSupervisor member) {
+        this.lifecycle = member::current;
+        this.stop = member::close;
+        this.terminated = member.terminated();
     }
 
     /**
@@ -65,14 +87,29 @@ public final class EmbeddedBroker implements AutoCloseable {
         return new Builder(data);
     }
 
+    /**
+     * Returns true if this node serves clients, and every protocol that has not failed is ready.
+     */
+    public boolean isActive() {
+        return lifecycle.get().isReady();
+    }
+
+    /**
+     * Returns a stage that completes when the broker has stopped. It fails if a cluster's member
+     * stops by itself, usually with a {@link io.mortise.spi.RefusedException} that names the cause.
+     */
+    public CompletionStage<Void> terminated() {
+        return terminated;
+    }
+
     /** Returns the broker as plugins see it. */
     public Broker broker() {
-        return lifecycle.broker();
+        return lifecycle.get().broker();
     }
 
     /** Returns the admin API that the command line and HTTP use. */
     public Administration administration() {
-        return lifecycle.administration();
+        return lifecycle.get().administration();
     }
 
     /**
@@ -80,17 +117,17 @@ public final class EmbeddedBroker implements AutoCloseable {
      * includes a login link, unless there is an administrator.
      */
     public @Nullable String consoleNotice() {
-        return lifecycle.console().notice();
+        return lifecycle.get().console().notice();
     }
 
     /** Returns the plugin host. */
     public PluginHost plugins() {
-        return lifecycle.plugins();
+        return lifecycle.get().plugins();
     }
 
     /** Returns the endpoints of the open listeners. */
     public List<Endpoint> endpoints() {
-        return lifecycle.listeners().endpoints();
+        return lifecycle.get().listeners().endpoints();
     }
 
     /**
@@ -99,7 +136,7 @@ public final class EmbeddedBroker implements AutoCloseable {
      * @throws IllegalArgumentException if no listener of that name is open
      */
     public int port(String listener) {
-        for (Endpoint endpoint : lifecycle.listeners().endpoints()) {
+        for (Endpoint endpoint : lifecycle.get().listeners().endpoints()) {
             if (endpoint.listener().equals(listener)) {
                 return endpoint.port();
             }
@@ -108,7 +145,7 @@ public final class EmbeddedBroker implements AutoCloseable {
                 "no listener '"
                         + listener
                         + "' is open; the open ones are "
-                        + lifecycle.listeners().endpoints());
+                        + lifecycle.get().listeners().endpoints());
     }
 
     /**
@@ -117,7 +154,7 @@ public final class EmbeddedBroker implements AutoCloseable {
      */
     @Override
     public void close() {
-        lifecycle.close();
+        stop.run();
     }
 
     /** Configures a broker. Not thread-safe. */
@@ -245,6 +282,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         public List<String> check() {
             BrokerOptions options = options();
             options.checkUsersFile();
+            options.clusterKey();
             BrokerConfig checked = options.config();
             new ConfiguredListeners(options, checked).check();
             return new PresentPlugins(bundles, data.resolve("plugins")).check(checked);
@@ -252,13 +290,18 @@ public final class EmbeddedBroker implements AutoCloseable {
 
         /**
          * Starts the broker. Returns when every plugin that has not failed is ready, or after
-         * waiting 60 seconds for that.
+         * waiting 60 seconds for that. A cluster's member returns when its logs are being opened,
+         * and does not wait for the other nodes.
          *
          * @throws io.mortise.spi.RefusedException if the data directory is in use or of another
          *     version, or the configuration is invalid
          */
         public EmbeddedBroker start() throws IOException, InterruptedException {
-            var lifecycle = new BrokerLifecycle(options());
+            BrokerOptions options = options();
+            if (options.config().cluster() != null) {
+                return new EmbeddedBroker(new MemberSupervisor(options));
+            }
+            var lifecycle = BrokerLifecycle.startSingleNode(options);
             try {
                 lifecycle.awaitReady(READY_WITHIN.toNanos());
                 return new EmbeddedBroker(lifecycle);

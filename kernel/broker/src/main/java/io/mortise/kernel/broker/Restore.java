@@ -93,6 +93,12 @@ final class Restore {
     }
 
     private BackupSummary run() throws IOException, InterruptedException {
+        if (options.config().cluster() != null) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "restoring into a cluster is not supported yet; remove the section 'cluster'"
+                            + " from mortise.yaml to restore a single node");
+        }
         Path data = options.data();
         var around = new DiskFileLayer(folder(data));
         String place = data.getFileName().toString();

@@ -182,6 +182,12 @@ public final class Listeners implements AutoCloseable {
         return watchdog.stalls();
     }
 
+    /** Stops listening and closes every connection at once, without its plugin's cooperation. */
+    public void disconnectAll() {
+        runs.forEach(PluginListeners::stopListening);
+        runs.forEach(PluginListeners::closeConnections);
+    }
+
     /** Closes all listening sockets. Connections stay open until their plugins stop. */
     @Override
     public void close() {

@@ -51,6 +51,9 @@ public final class PluginHost implements AutoCloseable {
     /** Serializes installs, upgrades and uninstalls. */
     private final ReentrantLock changing = new ReentrantLock();
 
+    private volatile boolean inCluster;
+    private volatile boolean drains = true;
+
     /**
      * Creates a host without plugins.
      *
@@ -78,6 +81,50 @@ public final class PluginHost implements AutoCloseable {
     /** Registers the activator of an SPI interface. Call it before any plugin is started. */
     public void register(PluginActivator<?> activator) {
         activators.add(activator);
+    }
+
+    /** Refuses the changes that would reach only this member of a cluster. */
+    public void restrictToCluster() {
+        inCluster = true;
+    }
+
+    private void refuseBundleInCluster(BundleFile received) throws IOException {
+        if (inCluster) {
+            store.discard(received);
+            throw bundleChangeInCluster();
+        }
+    }
+
+    private static RefusedException bundleChangeInCluster() {
+        return new RefusedException(
+                Reason.UNSUPPORTED,
+                "installing, upgrading and uninstalling plugins in a running cluster is not"
+                    + " supported yet; add or remove the jar in the directory 'plugins' of every"
+                    + " node, and restart the nodes one at a time");
+    }
+
+    private void refuseEngineChangeInCluster(PluginSlot slot) {
+        if (inCluster && slot.descriptor().kind() == PluginKind.STORAGE) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "starting and stopping storage plugins in a running cluster is not supported"
+                            + " yet");
+        }
+    }
+
+    /**
+     * Reads again which of the plugins that have not been started are stopped by an operator.
+     * Another node may have changed that since they were added.
+     */
+    public void refreshDesiredStates() {
+        slots.replaceAll(
+                (_, slot) ->
+                        slot.descriptor().kind() == PluginKind.STORAGE ? slot : slot(slot.unit()));
+    }
+
+    /** Makes all later stops close connections without draining them. */
+    public void skipDraining() {
+        drains = false;
     }
 
     /** Adds the selected plugins from the flat class path. */
@@ -186,6 +233,7 @@ public final class PluginHost implements AutoCloseable {
 
     /** Installs and starts a bundle from {@link #receive}. */
     public PluginStatus install(BundleFile received) throws IOException {
+        refuseBundleInCluster(received);
         changing.lock();
         try {
             return installNow(received);
@@ -221,6 +269,7 @@ public final class PluginHost implements AutoCloseable {
 
     /** Replaces the installed version of a plugin with a bundle from {@link #receive}. */
     public PluginStatus upgrade(BundleFile received) throws IOException {
+        refuseBundleInCluster(received);
         changing.lock();
         try {
             return upgradeNow(received);
@@ -269,6 +318,7 @@ public final class PluginHost implements AutoCloseable {
     /** Starts a stopped or failed plugin. */
     public PluginStatus start(String id) {
         PluginSlot slot = slot(id);
+        refuseEngineChangeInCluster(slot);
         slot.start();
         want(slot, DesiredState.ACTIVE, " runs until the broker stops");
         return slot.status();
@@ -277,6 +327,7 @@ public final class PluginHost implements AutoCloseable {
     /** Stops a plugin. It remains stopped after a broker restart. */
     public PluginStatus stop(String id) {
         PluginSlot slot = slot(id);
+        refuseEngineChangeInCluster(slot);
         slot.stop();
         want(slot, DesiredState.STOPPED, " is stopped until the broker starts again");
         return slot.status();
@@ -297,6 +348,9 @@ public final class PluginHost implements AutoCloseable {
      *     without it
      */
     public PluginStatus uninstall(String id, boolean forced) {
+        if (inCluster) {
+            throw bundleChangeInCluster();
+        }
         changing.lock();
         try {
             PluginSlot slot = slot(id);
@@ -439,7 +493,7 @@ public final class PluginHost implements AutoCloseable {
     }
 
     long drainNanos() {
-        return limits.drain();
+        return drains ? limits.drain() : 0;
     }
 
     LoaderLeaks leaks() {

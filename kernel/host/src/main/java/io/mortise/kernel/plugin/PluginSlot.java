@@ -44,6 +44,10 @@ final class PluginSlot {
         return status;
     }
 
+    PluginUnit unit() {
+        return unit;
+    }
+
     PluginDescriptor descriptor() {
         return unit.descriptor();
     }

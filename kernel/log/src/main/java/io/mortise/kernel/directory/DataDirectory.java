@@ -24,8 +24,14 @@ import java.util.random.RandomGenerator;
  */
 public record DataDirectory(FileLayer files, String clusterId, int nodeId, Registration lock)
         implements AutoCloseable {
-    /** The version of the directory layout. */
+    /** The version of the directory layout of a single node. */
     public static final int FORMAT_VERSION = 1;
+
+    /**
+     * The version of the directory layout of a cluster's member. Releases without replication
+     * refuse it, because their local appends would hide committed ones.
+     */
+    public static final int MEMBER_FORMAT_VERSION = 2;
 
     /** The working folder of a restore. While it exists, the data directory is incomplete. */
     public static final String RESTORING = "restoring";
@@ -47,6 +53,28 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             @Nullable String clusterId,
             RandomGenerator random)
             throws IOException {
+        return open(files, where, nodeId, clusterId, FORMAT_VERSION, random);
+    }
+
+    /**
+     * Like {@link #open}, for a member of a cluster. The directory's cluster id then only ties its
+     * log directories to it, and the metadata has the id that clients see.
+     *
+     * @throws RefusedException also if a single node has used the directory
+     */
+    public static DataDirectory openAsMember(
+            FileLayer files, String where, int nodeId, RandomGenerator random) throws IOException {
+        return open(files, where, nodeId, null, MEMBER_FORMAT_VERSION, random);
+    }
+
+    private static DataDirectory open(
+            FileLayer files,
+            String where,
+            int nodeId,
+            @Nullable String clusterId,
+            int version,
+            RandomGenerator random)
+            throws IOException {
         if (files.exists(RESTORING)) {
             throw new RefusedException(
                     Reason.NOT_READY,
@@ -60,9 +88,10 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             DirectoryProperties properties = DirectoryProperties.read(files, where);
             if (properties == null) {
                 String fresh = clusterId == null ? newClusterId(random) : clusterId;
-                DirectoryProperties.write(files, fresh, nodeId, null);
+                DirectoryProperties.write(files, version, fresh, nodeId, null);
                 return new DataDirectory(files, fresh, nodeId, lock);
             }
+            checkMembership(properties, where, version);
             String found = check(properties, where, nodeId, clusterId);
             return new DataDirectory(files, found, nodeId, lock);
         } catch (IOException | RuntimeException e) {
@@ -96,6 +125,26 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                             + " is in use by another Mortise, or cannot be locked: "
                             + PlainFailure.text(e)
                             + "; stop the other process, or start with another --data directory");
+        }
+    }
+
+    private static void checkMembership(DirectoryProperties properties, String where, int version) {
+        boolean ofMember = properties.version() == MEMBER_FORMAT_VERSION;
+        if (ofMember && version != MEMBER_FORMAT_VERSION) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    where
+                            + " belongs to a member of a cluster, but mortise.yaml has no section"
+                            + " 'cluster'; add it again. To run a single node with this data,"
+                            + " restore a backup of the cluster");
+        }
+        if (!ofMember && version == MEMBER_FORMAT_VERSION) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    where
+                            + " holds the data of a single node, and turning it into a cluster is"
+                            + " not supported yet; start each member with an empty data directory,"
+                            + " or remove the section 'cluster' from mortise.yaml");
         }
     }
 

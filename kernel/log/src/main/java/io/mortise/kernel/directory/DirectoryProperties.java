@@ -51,8 +51,8 @@ final class DirectoryProperties {
             return null;
         }
         var read = new DirectoryProperties(load(files), where);
-        int version = read.number(VERSION);
-        if (version > DataDirectory.FORMAT_VERSION) {
+        int version = read.version();
+        if (version > DataDirectory.MEMBER_FORMAT_VERSION) {
             throw new RefusedException(
                     Reason.UNSUPPORTED,
                     where
@@ -61,7 +61,7 @@ final class DirectoryProperties {
                             + " has format version "
                             + version
                             + ", but this version of Mortise understands "
-                            + DataDirectory.FORMAT_VERSION
+                            + DataDirectory.MEMBER_FORMAT_VERSION
                             + " and below; use a newer version of Mortise");
         }
         return read;
@@ -81,11 +81,16 @@ final class DirectoryProperties {
     }
 
     /** Writes the file. It is durable when this method returns. */
-    static void write(FileLayer files, String clusterId, int nodeId, @Nullable String directoryId)
+    static void write(
+            FileLayer files,
+            int version,
+            String clusterId,
+            int nodeId,
+            @Nullable String directoryId)
             throws IOException {
         String text =
                 "# Which data this is. Written once; do not edit.\n"
-                        + (VERSION + "=" + DataDirectory.FORMAT_VERSION + "\n")
+                        + (VERSION + "=" + version + "\n")
                         + (CLUSTER_ID + "=" + clusterId + "\n")
                         + (NODE_ID + "=" + nodeId + "\n")
                         + (directoryId == null ? "" : DIRECTORY_ID + "=" + directoryId + "\n");
@@ -97,6 +102,10 @@ final class DirectoryProperties {
         }
         files.rename(temporary, FILE);
         files.forceDirectory("");
+    }
+
+    int version() {
+        return number(VERSION);
     }
 
     @Nullable String optional(String key) {

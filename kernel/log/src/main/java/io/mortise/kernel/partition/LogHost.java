@@ -66,10 +66,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Hosts the partitions that this node leads and the storage engines that store them. The topic
- * registry opens, reconfigures and closes partitions, and the plugin host adds and removes engines,
- * in any order. A partition whose engine is not running refuses requests with {@code
- * STORAGE_UNAVAILABLE} and opens when the engine is registered.
+ * Hosts the partitions that this node leads or replicates, and the storage engines that store them.
+ * The topic registry opens, reconfigures and closes partitions, and the plugin host adds and
+ * removes engines, in any order. A partition whose engine is not running refuses requests with
+ * {@code STORAGE_UNAVAILABLE} and opens when the engine is registered.
  *
  * <p>Thread-safe. Only {@link #register}, {@link #close()} and the methods that say so block.
  */
@@ -82,6 +82,7 @@ public final class LogHost implements AutoCloseable {
     private final PartitionContext context;
     private final Map<LogId, PartitionLog> logs = new ConcurrentHashMap<>();
     private final LeadershipListener leadership;
+    private final @Nullable Replicas replicas;
     private final EngineFinder finder = new HostEngineFinder();
     private final HostedEngines engines;
     private final Placements placements;
@@ -132,7 +133,35 @@ public final class LogHost implements AutoCloseable {
                 metrics,
                 threads,
                 leadership,
-                new LocalCommitRule());
+                new LocalCommitRule(),
+                null);
+    }
+
+    /**
+     * Creates a host for a member of a cluster. Its logs open as followers, and lead after {@link
+     * #promote}.
+     */
+    public LogHost(
+            PartitionOptions options,
+            Clock clock,
+            Scheduler scheduler,
+            FileLayer files,
+            Directories directories,
+            Metrics metrics,
+            Consumer<EngineWriter> threads,
+            LeadershipListener leadership,
+            Replicas replicas) {
+        this(
+                options,
+                clock,
+                scheduler,
+                files,
+                directories,
+                metrics,
+                threads,
+                leadership,
+                (_, _, _, _) -> false,
+                replicas);
     }
 
     LogHost(
@@ -144,7 +173,8 @@ public final class LogHost implements AutoCloseable {
             Metrics metrics,
             Consumer<EngineWriter> threads,
             LeadershipListener leadership,
-            CommitRule commitRule) {
+            CommitRule commitRule,
+            @Nullable Replicas replicas) {
         var memory = new RingMemory(options.ringBytes());
         this.context =
                 new PartitionContext(
@@ -159,7 +189,9 @@ public final class LogHost implements AutoCloseable {
                         new PartitionMetrics(metrics, memory),
                         new DamagedRanges(metrics),
                         commitRule,
-                        new AtomicReference<>(MemoryBudget.UNLIMITED));
+                        new AtomicReference<>(MemoryBudget.UNLIMITED),
+                        replicas == null ? null : replicas.replication());
+        this.replicas = replicas;
         this.leadership = leadership;
         this.engines = new HostedEngines(context, metrics, threads, this::trimmed);
         this.placements = new Placements(context, engines);
@@ -247,6 +279,9 @@ public final class LogHost implements AutoCloseable {
     private void unregister(String engine) {
         List<HostedEngine> leaving = engines.withdraw(engine);
         Refusal why = HostedEngines.absent(engine);
+        if (replicas != null && !closed.get() && !logsOf(engine).isEmpty()) {
+            replicas.replication().failed(why.message());
+        }
         await(logsOf(engine).stream().map(log -> log.control().close(why)).toList());
         leaving.forEach(HostedEngines::closeInstance);
     }
@@ -447,6 +482,9 @@ public final class LogHost implements AutoCloseable {
         PartitionSettings settings = PartitionSettings.of(topic);
         Refusal refusal = refusal(settings.engine(), settings.durability());
         if (refusal != null && refusal.reason() == Reason.INVALID_CONFIG) {
+            if (replicas != null) {
+                replicas.replication().failed(topic + " cannot be opened: " + refusal.message());
+            }
             return CompletableFuture.failedFuture(refusal.asException());
         }
         var log =
@@ -455,12 +493,30 @@ public final class LogHost implements AutoCloseable {
                         leaderEpoch,
                         context,
                         finder,
-                        leadership);
+                        leadership,
+                        replicas);
         PartitionLog present = logs.putIfAbsent(id, log);
         if (present != null) {
             return CompletableFuture.completedFuture(present);
         }
+        Replica replica = log.replica();
+        if (replicas != null && replica != null) {
+            replicas.add(replica);
+        }
         return runAsync(() -> openNow(log));
+    }
+
+    /** Makes all replicated logs leaders, after this node has won an election. May block. */
+    public void promote() {
+        logs.values().forEach(log -> log.control().promote());
+    }
+
+    /**
+     * Closes all replicated logs after this node has left the group. Their committed batches are
+     * written, and the other appends fail with {@code why}. Blocks until the logs are closed.
+     */
+    public void abandon(Refusal why) {
+        await(logs.values().stream().map(log -> log.control().end(why)).toList());
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> runAsync(Supplier<T> work) {
@@ -536,6 +592,9 @@ public final class LogHost implements AutoCloseable {
         if (log == null) {
             return CompletableFuture.completedFuture(null);
         }
+        if (replicas != null) {
+            replicas.remove(id);
+        }
         return log.control().delete().whenComplete((_, _) -> placements.forget(log.info()));
     }
 
@@ -582,14 +641,20 @@ public final class LogHost implements AutoCloseable {
     }
 
     private void retain() {
-        if (!holdsKnown.getAsBoolean()) {
+        boolean follows = replicas != null && !replicas.isLeader();
+        if (!follows && !holdsKnown.getAsBoolean()) {
             return;
         }
         long now = context.clock().wallMillis();
         for (PartitionLog log : logs.values()) {
             try {
                 log.state().expireProducers(now - context.options().producerExpiryMillis());
-                log.trimming().retain(now);
+                if (replicas != null) {
+                    log.trimming().deleteBelowStart();
+                }
+                if (!follows) {
+                    log.trimming().retain(now); // only the leader knows the holds
+                }
             } catch (RuntimeException e) {
                 LOG.error(
                         "Cannot apply retention to {}; retrying at the next retention check",

@@ -9,6 +9,7 @@ import io.mortise.kernel.partition.compaction.LogCompaction;
 import io.mortise.kernel.partition.core.AppendCheck;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.core.Sequencer;
 import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.GenerationChain;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * A partition as the rest of the broker sees it. It connects the parts that implement it: {@link
@@ -55,6 +57,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     private final LogCompaction compaction;
     private final RetentionHolds holds;
     private final AdvanceListeners listeners = new AdvanceListeners(this);
+    private final @Nullable Replica replica;
     private volatile @Nullable Runnable readWatcher;
 
     PartitionLog(
@@ -62,7 +65,8 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
             int leaderEpoch,
             PartitionContext context,
             EngineFinder engines,
-            LeadershipListener leadership) {
+            LeadershipListener leadership,
+            @Nullable Replicas replicas) {
         var events = new Events();
         this.info = info;
         this.context = context;
@@ -73,6 +77,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         this.holds = trimming.holds();
         this.reads = new LogReads(state, context);
         this.compaction = new LogCompaction(state, control, trimming, context);
+        this.replica = replicas == null ? null : new Replica(state, trimming, replicas);
     }
 
     // Identity and state.
@@ -174,6 +179,11 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     @Override
     public List<AbortedTransaction> abortedTransactions(long from, long to) {
         return state.abortedTransactions(from, to);
+    }
+
+    /** Returns the partition as the cluster sees it, or null on a single node. */
+    @Nullable Replica replica() {
+        return replica;
     }
 
     LogCompaction compaction() {
@@ -357,12 +367,9 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public void advanceStart(long offset, Executor executor, AppendCallback callback) {
-        context.scheduler()
-                .execute(
-                        () -> {
-                            Refusal refusal = trimming.advanceStart(offset);
-                            ForeignExecutors.on(executor, () -> callback.completed(refusal));
-                        });
+        Consumer<@Nullable Refusal> done =
+                refusal -> ForeignExecutors.on(executor, () -> callback.completed(refusal));
+        context.scheduler().execute(() -> trimming.advanceStart(offset, done));
     }
 
     @Override
@@ -376,7 +383,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     public void reclaimBelow(long offset) {
         long allowed = Math.min(holds.allowed(offset), state.compactableEnd());
         if (!holds.pinsBelow(allowed)) {
-            trimming.advanceStart(allowed);
+            trimming.advanceStart(allowed, _ -> {});
         }
     }
 
@@ -387,7 +394,13 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
             return false;
         }
         long start = Math.max(extent.baseOffset(), logStartOffset());
-        ExtentThinning.run(trimming, open, start, extent.endOffset(), needed);
+        Replication replication = context.replication();
+        if (replication == null) {
+            ExtentThinning.run(trimming, open, start, extent.endOffset(), needed);
+        } else {
+            replication.proposeThinning(
+                    logId(), new Replication.Range(start, extent.endOffset()), needed);
+        }
         return true;
     }
 
@@ -429,6 +442,9 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
         @Override
         public void appended() {
+            if (replica != null) {
+                replica.sequenced();
+            }
             listeners.signalAppended();
         }
 

@@ -56,7 +56,7 @@ final class DataDirectoryTest {
                 folder.resolve("meta.properties"), "format.version=7\ncluster.id=x\nnode.id=3\n");
         assertThatThrownBy(this::open)
                 .hasMessageContaining("format version 7")
-                .hasMessageContaining("understands 1");
+                .hasMessageContaining("understands 2");
         Files.writeString(
                 folder.resolve("meta.properties"), "format.version=1\ncluster.id=x\nnode.id=4\n");
         assertThatThrownBy(this::open)

@@ -102,7 +102,8 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
                 metrics,
                 this::made,
                 this,
-                commitRule);
+                commitRule,
+                null);
     }
 
     private void made(EngineWriter made) {
@@ -152,10 +153,16 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
         return log;
     }
 
+    /** Drops a log without writing anything. */
+    static void kill(PartitionLog log) {
+        log.state().retire(log.state().unavailable());
+        log.state().closed();
+    }
+
     /** Gives all memory back, as the death of the process does. */
     @Override
     public void close() {
-        opened.forEach(log -> log.state().closed());
+        opened.forEach(HandDriven::kill);
         opened.clear();
     }
 

@@ -162,7 +162,7 @@ final class TwoDisks implements LeadershipListener, AutoCloseable {
 
     @Override
     public void close() {
-        opened.values().forEach(log -> log.state().closed());
+        opened.values().forEach(HandDriven::kill);
         opened.clear();
         loop.clear();
         host = null;

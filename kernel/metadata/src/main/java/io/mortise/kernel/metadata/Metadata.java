@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 
@@ -67,6 +68,7 @@ public final class Metadata implements AutoCloseable {
     }
 
     private final MetadataLog log;
+    private final Executor completions;
     private final ReentrantLock applying = new ReentrantLock();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final CommandQueue commands;
@@ -76,6 +78,7 @@ public final class Metadata implements AutoCloseable {
 
     private Metadata(MetadataLog log, Scheduler scheduler, RandomGenerator random) {
         this.log = log;
+        this.completions = log.sharesApplyingThread() ? scheduler::execute : Runnable::run;
         String proposer = Long.toHexString(random.nextLong());
         this.commands = new CommandQueue(log, scheduler, this::image, proposer);
     }
@@ -116,6 +119,11 @@ public final class Metadata implements AutoCloseable {
                 : CommandQueue.refused(
                         Reason.METADATA_UNAVAILABLE,
                         "metadata cannot be applied on this node: " + fault);
+    }
+
+    /** Returns the reason why entries cannot be applied on this node, or null if they can. */
+    public @Nullable String fault() {
+        return broken;
     }
 
     /** Applies limits to the commands that are decided from now on. */
@@ -257,7 +265,7 @@ public final class Metadata implements AutoCloseable {
                 MetadataImage after = Replay.apply(before, entry.records());
                 publish(after.withVersion(before.version() + 1), entry.records());
             }
-            commands.applied(entry.proposal(), stale);
+            completions.execute(() -> commands.applied(entry.proposal(), stale));
         }
 
         @Override

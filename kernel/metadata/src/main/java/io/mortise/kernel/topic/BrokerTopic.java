@@ -98,7 +98,7 @@ public final class BrokerTopic implements GenerationalTopic {
 
     @Override
     public boolean ledHere(int index) {
-        return node.leads(assignment(index));
+        return node.leads(entry.partitions().get(index));
     }
 
     @Override
@@ -159,7 +159,7 @@ public final class BrokerTopic implements GenerationalTopic {
 
     /** Returns a partition's row in the partition map. */
     public PartitionEntry assignment(int index) {
-        return entry.partitions().get(index);
+        return node.resolve(entry.partitions().get(index));
     }
 
     /** Returns the id of a partition's log. */

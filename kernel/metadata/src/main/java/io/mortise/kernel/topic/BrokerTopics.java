@@ -59,6 +59,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     private final TopicDecisions decisions;
     private final PartitionHost host;
     private final LocalNode node;
+    private final int replicas;
     private final RandomGenerator random;
     private final TopicListeners listeners = new TopicListeners();
     private final Map<TenantId, Map<String, BrokerTopic>> byName = new ConcurrentHashMap<>();
@@ -84,9 +85,28 @@ public final class BrokerTopics implements Topics, AutoCloseable {
             PartitionHost host,
             int nodeId,
             RandomGenerator random) {
+        this(metadata, policy, engines, host, nodeId, 1, random);
+    }
+
+    /**
+     * Like the other constructor, for a node whose partitions may be replicated.
+     *
+     * @param replicas the number of nodes that store each partition
+     */
+    public BrokerTopics(
+            Metadata metadata,
+            TopicPolicy policy,
+            EngineCatalog engines,
+            PartitionHost host,
+            int nodeId,
+            int replicas,
+            RandomGenerator random) {
         this.metadata = metadata;
         this.policy = policy;
-        this.decisions = new TopicDecisions(policy, engines, nodeId);
+        this.decisions =
+                new TopicDecisions(
+                        policy, engines, replicas > 1 ? PartitionEntry.ACTIVE_NODE : nodeId);
+        this.replicas = replicas;
         this.host = host;
         this.node = new LocalNode(nodeId);
         this.random = random;
@@ -115,16 +135,22 @@ public final class BrokerTopics implements Topics, AutoCloseable {
                 .thenApply(topic -> checkReplicas(topic, spec.configs()));
     }
 
-    /** Logs a warning if {@code min.insync.replicas} is above 1, which has no effect. */
-    private static Topic checkReplicas(Topic topic, Map<String, @Nullable String> changes) {
+    /** Logs a warning if {@code min.insync.replicas} is above the majority of the replicas. */
+    private Topic checkReplicas(Topic topic, Map<String, @Nullable String> changes) {
         String key = TopicConfigKey.MIN_INSYNC_REPLICAS.key;
-        if (changes.get(key) != null && !topic.config(key).equals("1")) {
+        int majority = replicas / 2 + 1;
+        if (changes.get(key) != null && Integer.parseInt(topic.config(key)) > majority) {
             LOG.warn(
-                    "{}: {} is {}, but each partition has one replica, so acks=all waits only for"
-                            + " that replica",
+                    "{}: {} is {}, but each partition has {}",
                     topic,
                     key,
-                    topic.config(key));
+                    topic.config(key),
+                    replicas == 1
+                            ? "one replica, so acks=all waits only for that replica"
+                            : replicas
+                                    + " replicas, and acks=all waits for "
+                                    + majority
+                                    + " of them");
         }
         return topic;
     }

@@ -11,6 +11,13 @@ import io.mortise.kernel.metadata.PartitionEntry;
  */
 record LocalNode(int id) {
     boolean leads(PartitionEntry partition) {
-        return partition.leader() == id;
+        return partition.leader() == id || partition.leader() == PartitionEntry.ACTIVE_NODE;
+    }
+
+    /** Returns a row of the partition map with this node in place of the active one. */
+    PartitionEntry resolve(PartitionEntry row) {
+        return row.leader() == PartitionEntry.ACTIVE_NODE
+                ? new PartitionEntry(row.partition(), id, id, row.shard(), row.leaderEpoch())
+                : row;
     }
 }

@@ -39,12 +39,14 @@ final class TopicDecisions {
     private final NameFamilies families = new NameFamilies();
     private final TopicPolicy policy;
     private final EngineCatalog engines;
-    private final int nodeId;
 
-    TopicDecisions(TopicPolicy policy, EngineCatalog engines, int nodeId) {
+    /** The leader of new partitions. */
+    private final int leader;
+
+    TopicDecisions(TopicPolicy policy, EngineCatalog engines, int leader) {
         this.policy = policy;
         this.engines = engines;
-        this.nodeId = nodeId;
+        this.leader = leader;
     }
 
     Change<TopicId> create(MetadataImage image, TopicId id, TopicSpec spec) {
@@ -123,7 +125,7 @@ final class TopicDecisions {
             TopicId id, boolean internal, int from, int to, List<MetadataRecord> records) {
         for (int i = from; i < to; i++) {
             int shard = Shards.of(id, internal, i);
-            records.add(new PartitionPut(id.uuid(), i, nodeId, nodeId, shard, 0));
+            records.add(new PartitionPut(id.uuid(), i, leader, leader, shard, 0));
         }
     }
 

@@ -30,9 +30,17 @@ public final class DiskGuard {
     /** Longer than the longest pause before a failed partition is opened again. */
     private static final long FAILURE_VISIBLE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    /**
+     * The space that a member of a cluster keeps free in addition to the engine's reserve. It
+     * covers the Raft log's growth between checkpoints, and the batches that the cluster commits
+     * before the leader learns of a full disk.
+     */
+    private static final long REPLICA_RESERVE_BYTES = 192 << 20;
+
     private final String engineName;
     private final String directory;
     private final @Nullable DiskSpace space;
+    private final @Nullable Replication replication;
     private final Clock clock;
     private final Scheduler scheduler;
 
@@ -49,6 +57,7 @@ public final class DiskGuard {
         this.engineName = engineName;
         this.directory = directory;
         this.space = engine instanceof DiskSpace it ? it : null;
+        this.replication = context.replication();
         this.clock = context.clock();
         this.scheduler = context.scheduler();
     }
@@ -57,9 +66,15 @@ public final class DiskGuard {
         return full;
     }
 
-    /** Returns the message for clients about a full disk, which does not name the directory. */
-    String fullMessage() {
-        return "the disk is full. " + REMEDY;
+    /**
+     * Returns the message for clients if this disk or that of another member is full, and null
+     * otherwise. The message does not name the directory.
+     */
+    @Nullable String refusalMessage() {
+        if (full) {
+            return "the disk is full. " + REMEDY;
+        }
+        return replication == null ? null : replication.fullDisk();
     }
 
     /** Describes the last write if it failed in the last few seconds; otherwise returns null. */
@@ -99,7 +114,7 @@ public final class DiskGuard {
         }
         long bytes;
         try {
-            bytes = space.bytesAboveReserve();
+            bytes = space.bytesAboveReserve() - (replication == null ? 0 : REPLICA_RESERVE_BYTES);
         } catch (IOException | RuntimeException e) {
             LOG.debug("Cannot read the free space of {}", directory, e);
             return 0;

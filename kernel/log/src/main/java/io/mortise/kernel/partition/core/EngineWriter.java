@@ -32,6 +32,9 @@ import java.util.concurrent.locks.LockSupport;
  * partitions, appends them, flushes once, forces once if any of these partitions has durability
  * {@code DISK}, and schedules the append callbacks.
  *
+ * <p>In a cluster, acknowledgements do not wait for the engine, so the writer collects committed
+ * batches for a while and forces every round.
+ *
  * <p>One dedicated thread calls {@link #run}. A simulation calls {@link #runOnce} instead.
  */
 public final class EngineWriter implements Runnable {
@@ -45,6 +48,10 @@ public final class EngineWriter implements Runnable {
      */
     private static final int MAX_RESTS = 4;
 
+    private static final long REPLICA_ROUND_NANOS = 100_000_000;
+    private static final long REPLICA_POLL_NANOS = 5_000_000;
+    private static final long REPLICA_ROUND_BYTES = 4 << 20;
+
     private final String engineName;
     private final StorageEngine engine;
     private final LogDirectory directory;
@@ -52,6 +59,7 @@ public final class EngineWriter implements Runnable {
     private final Clock clock;
     private final RingMemory memory;
     private final DiskGuard disk;
+    private final boolean replicated;
     private final long unwrittenBound;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
@@ -92,6 +100,7 @@ public final class EngineWriter implements Runnable {
         this.rest = new BatchingDelay(clock, BATCHING_DELAY_NANOS, MAX_RESTS);
         this.memory = context.memory();
         this.disk = new DiskGuard(engineName, engine, directory.path(), context);
+        this.replicated = context.isReplicated();
         this.unwrittenBound = context.options().unwrittenBytes();
         this.partitionMetrics = context.metrics();
         rounds =
@@ -217,9 +226,12 @@ public final class EngineWriter implements Runnable {
     public void run() {
         while (!stopped) {
             try {
+                if (replicated) {
+                    awaitReplicaRound();
+                }
                 if (!runOnce()) {
                     sleep();
-                } else if (rest.shouldPause(records)) {
+                } else if (!replicated && rest.shouldPause(records)) {
                     rest.run();
                 }
             } catch (RuntimeException | Error e) {
@@ -230,6 +242,20 @@ public final class EngineWriter implements Runnable {
             }
         }
         finishDetachments();
+    }
+
+    /** Lets committed batches accumulate until a round is worth its force or memory needs one. */
+    private void awaitReplicaRound() {
+        long deadline = clock.nanoTime() + REPLICA_ROUND_NANOS;
+        long enough = Math.min(REPLICA_ROUND_BYTES, unwrittenBound / 4);
+        while (dirty.get() != null
+                && unwrittenBytes.get() < enough
+                && !memory.isExhausted()
+                && detachments.isEmpty()
+                && !stopped
+                && deadline - clock.nanoTime() > 0) {
+            LockSupport.parkNanos(this, REPLICA_POLL_NANOS);
+        }
     }
 
     private void sleep() {

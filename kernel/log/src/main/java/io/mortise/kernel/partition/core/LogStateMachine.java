@@ -37,6 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,10 +52,18 @@ import java.util.function.Supplier;
  * read without the lock.
  *
  * <pre>
- * DOWN --awaitOpening--&gt; RECOVERING --lead--&gt; LEADING --retire--&gt; CLOSING --closed--&gt; DOWN
- *                            ^                   |
- *                            +----roundFailed----+
+ * DOWN       --awaitOpening--&gt;  RECOVERING
+ * DOWN       --lead, follow--&gt;  LEADING, FOLLOWING   an opening that a close has overtaken
+ * RECOVERING --lead, follow--&gt;  LEADING, FOLLOWING
+ * RECOVERING --retire--------&gt;  DOWN
+ * FOLLOWING  --promote-------&gt;  LEADING
+ * LEADING    --roundFailed---&gt;  RECOVERING           the same from FOLLOWING
+ * LEADING    --retire--------&gt;  CLOSING              the same from FOLLOWING
+ * CLOSING    --closed--------&gt;  DOWN
  * </pre>
+ *
+ * <p>Only a replicated log follows. It never returns from {@code LEADING} to {@code FOLLOWING}: a
+ * node that loses leadership closes its logs, which discards their uncommitted batches.
  */
 public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
@@ -88,15 +97,28 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         /** The log has not been opened yet, has been closed, or has no engine. */
         DOWN,
         LEADING,
+        /** The log copies the batches that the cluster has committed, and refuses appends. */
+        FOLLOWING,
         /** The log is waiting to be opened, for example after a failed round. */
         RECOVERING,
         /** The log refuses new appends, but sequenced batches are still written. */
-        CLOSING
+        CLOSING;
+
+        boolean canChangeTo(Phase next) {
+            return switch (this) {
+                case DOWN -> next == RECOVERING || next == LEADING || next == FOLLOWING;
+                case RECOVERING -> next == LEADING || next == FOLLOWING || next == DOWN;
+                case FOLLOWING -> next == LEADING || next == RECOVERING || next == CLOSING;
+                case LEADING -> next == RECOVERING || next == CLOSING;
+                case CLOSING -> next == DOWN;
+            };
+        }
     }
 
     private final PartitionInfo info;
     private final PartitionContext context;
     private final Listener listener;
+    private final boolean replicated;
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile int leaderEpoch;
@@ -105,6 +127,9 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     private volatile long lastStable;
     private volatile long logEnd;
     private volatile long writtenOffset;
+
+    /** The offset after the last forced record. Maintained only for a replicated log. */
+    private volatile long forcedOffset;
 
     /** Reads below this offset bypass the ring, whose copies predate a compaction. */
     private volatile long staleBelow;
@@ -147,6 +172,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         this.info = info;
         this.context = context;
         this.listener = listener;
+        this.replicated = context.isReplicated();
         this.leaderEpoch = leaderEpoch;
         this.ring =
                 new Ring(
@@ -192,6 +218,11 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return writtenOffset;
     }
 
+    /** Returns the offset below which records are committed and survive a restart of this node. */
+    public long durableOffset() {
+        return replicated ? forcedOffset : highWatermark;
+    }
+
     public long visibleEnd(Visibility visibility) {
         return switch (visibility) {
             case COMMITTED -> highWatermark;
@@ -213,7 +244,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     /** Returns the message for clients if the partition's disk is full, and null otherwise. */
     public @Nullable String fullDisk() {
         EngineWriter target = writer;
-        return target != null && target.disk().isFull() ? target.disk().fullMessage() : null;
+        return target == null ? null : target.disk().refusalMessage();
     }
 
     /** Reads from the ring. Returns null if the read needs the engine. */
@@ -241,9 +272,9 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     // Queries that take the lock.
 
-    /** Returns true if the partition accepts appends. */
-    public boolean isLeading() {
-        return locked(() -> phase == Phase.LEADING);
+    /** Returns true if the partition accepts batches, as the leader or as a follower. */
+    public boolean isOpen() {
+        return locked(this::acceptsBatches);
     }
 
     /** Returns true if the partition is waiting to be opened, after a failure or for an engine. */
@@ -273,19 +304,19 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
      * or part of an open transaction.
      */
     public long compactableEnd() {
-        return locked(() -> Math.min(lastStable, writtenOffset));
+        return locked(this::stableStoredEnd);
     }
 
     public LastBatches lastBatches() {
-        return locked(() -> state.lastBatches(Math.min(lastStable, writtenOffset)));
+        return locked(() -> state.lastBatches(stableStoredEnd()));
     }
 
     /**
      * Returns the bytes appended since the last snapshot, or 0 while no snapshot can be written
-     * because the partition is not the leader.
+     * because the log is not open.
      */
     public long bytesToReplay() {
-        return locked(() -> phase == Phase.LEADING ? state.bytesSinceSnapshot() : 0L);
+        return locked(() -> acceptsBatches() ? state.bytesSinceSnapshot() : 0L);
     }
 
     // Gaining and losing leadership.
@@ -296,7 +327,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                 () -> {
                     unavailable = why;
                     if (phase == Phase.DOWN) {
-                        phase = Phase.RECOVERING;
+                        transitionTo(Phase.RECOVERING);
                     }
                 });
     }
@@ -324,6 +355,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             boolean holdsBack) {
         lock.lock();
         try {
+            transitionTo(Phase.LEADING);
             writer = target;
             storage = opened;
             leaderEpoch = epoch;
@@ -337,7 +369,6 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             roundSucceeded = false;
             failure = null;
             heldBack = holdsBack;
-            phase = Phase.LEADING;
             if (resumes) {
                 enqueue(target);
             }
@@ -348,12 +379,59 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         listener.changed();
     }
 
+    /**
+     * Makes a replicated log a follower. All batches in its engine are committed.
+     *
+     * @param start the checkpoint's start offset, which the engine may not have reached yet
+     * @param holdsBack as for {@link #lead}
+     */
+    public void follow(
+            EngineWriter target,
+            LogStorage opened,
+            PartitionState recovered,
+            long start,
+            boolean holdsBack) {
+        update(
+                () -> {
+                    transitionTo(Phase.FOLLOWING);
+                    writer = target;
+                    storage = opened;
+                    logStart = opened.startOffset();
+                    startAt(opened.endOffset(), recovered);
+                    heldBack = holdsBack;
+                });
+        startAdvanced(start);
+    }
+
+    /**
+     * Makes a follower the leader. It keeps its ring, which may hold committed batches that are not
+     * written yet, and its producer state.
+     *
+     * @return false if the log is not a follower
+     */
+    public boolean promote(int epoch) {
+        lock.lock();
+        try {
+            if (phase != Phase.FOLLOWING) {
+                return false;
+            }
+            transitionTo(Phase.LEADING);
+            leaderEpoch = epoch;
+            state.placed(epoch, logEnd, 0);
+        } finally {
+            lock.unlock();
+        }
+        listener.changed();
+        return true;
+    }
+
     private void startAt(long end, PartitionState recovered) {
         discardUnwritten(unavailable);
         state.restore(recovered);
         staleBelow = 0;
         logEnd = end;
         writtenOffset = end;
+        forcedOffset = end;
         highWatermark = end;
     }
 
@@ -366,7 +444,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return locked(
                 () -> {
                     unavailable = why;
-                    phase = writes() ? Phase.CLOSING : Phase.DOWN;
+                    transitionTo(writes() ? Phase.CLOSING : Phase.DOWN);
                     return writer;
                 });
     }
@@ -379,7 +457,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         List<CallbackDispatcher> touched = new ArrayList<>();
         update(
                 () -> {
-                    phase = Phase.DOWN;
+                    transitionTo(Phase.DOWN);
                     heldBack = false;
                     discardUnwritten(unavailable);
                     writer = null;
@@ -396,13 +474,12 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     /**
      * Holds new batches in the ring instead of writing them. A round in progress still completes.
      *
-     * @return the writer whose round the caller must wait for, or null if the partition is not the
-     *     leader
+     * @return the writer whose round the caller must wait for, or null if the log is not open
      */
     public @Nullable EngineWriter holdBack() {
         return locked(
                 () -> {
-                    heldBack = phase == Phase.LEADING;
+                    heldBack = acceptsBatches();
                     return heldBack ? writer : null;
                 });
     }
@@ -420,7 +497,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             before.addUnwritten(-unwritten);
             target.addUnwritten(unwritten);
             writer = target;
-            if (writes() && logEnd > writtenOffset) {
+            if (writes() && writableEnd() > writtenOffset) {
                 enqueue(target);
             }
         } finally {
@@ -490,7 +567,9 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             dispatcher.fire();
         }
         if (!into.duplicate()) {
-            target.wake();
+            if (!replicated) {
+                target.wake();
+            }
             if (highWatermark >= into.endOffset()) {
                 listener.changed();
             } else {
@@ -506,7 +585,54 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             updateLastStableOffset(); // a transaction may have begun or ended
         }
         target.addUnwritten(bytes);
-        enqueue(target);
+        if (!replicated) {
+            enqueue(target);
+        }
+    }
+
+    /**
+     * Applies batches that the cluster has committed. The leader commits its own copy of them. A
+     * follower copies them into its ring, except those that it already has.
+     *
+     * @param batches borrowed, consecutive batches of one leader epoch, from position to limit
+     * @return false if the call must be repeated later, because the log is not open, or the ring or
+     *     the writer has no room
+     * @throws IllegalStateException if the batches do not continue this log
+     */
+    public boolean applyCommitted(ByteBuffer batches) {
+        return tryApply(batches)
+                || (context.memory().reclaim(ring.chunkBytes(batches.remaining()))
+                        && tryApply(batches));
+    }
+
+    private boolean tryApply(ByteBuffer batches) {
+        List<CallbackDispatcher> touched = new ArrayList<>(2);
+        EngineWriter target;
+        lock.lock();
+        try {
+            target = writer;
+            if (!acceptsBatches() || target == null) {
+                return false;
+            }
+            long end =
+                    phase == Phase.LEADING
+                            ? sequencer.confirm(batches, leaderEpoch, highWatermark, logEnd)
+                            : sequencer.copy(batches, logStart, logEnd, target);
+            if (end == Sequencer.NO_ROOM) {
+                return false;
+            }
+            logEnd = Math.max(logEnd, end);
+            if (advanceHighWatermark(end)) {
+                enqueue(target);
+                scheduleCallbacks(touched);
+            }
+        } finally {
+            lock.unlock();
+        }
+        listener.changed();
+        touched.forEach(CallbackDispatcher::fire);
+        target.wake();
+        return true;
     }
 
     @Override
@@ -556,9 +682,13 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         if (!writes() || heldBack || open == null || target == null) {
             return false;
         }
-        run.begin(this, open, info.settings().durability(), leaderEpoch);
-        run.addUnwritten(ring.chunks());
-        if (!run.isEmpty() && run.endOffset() < logEnd) {
+        if (replicated) {
+            run.begin(this, open, Durability.DISK, WriteRun.EPOCH_OF_BATCHES);
+        } else {
+            run.begin(this, open, info.settings().durability(), leaderEpoch);
+        }
+        run.addUnwritten(ring.chunks(), writableEnd());
+        if (!run.isEmpty() && run.endOffset() < writableEnd()) {
             enqueue(target);
         }
         return !run.isEmpty();
@@ -585,6 +715,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         boolean advanced;
         lock.lock();
         try {
+            forcedOffset = run.endOffset();
             advanced = offerToCommitRule(run.endOffset(), Progress.FORCED, run.durability);
             roundSucceeded = true;
             scheduleCallbacks(touched);
@@ -603,12 +734,14 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         try {
             succeededBefore = roundSucceeded;
             state.invalidate();
-            if (phase == Phase.LEADING) {
-                phase = Phase.RECOVERING;
+            if (acceptsBatches()) {
+                transitionTo(Phase.RECOVERING);
                 unavailable = why;
             }
             // Keep batches acknowledged at durability MEMORY, even if the level has changed.
-            boolean keeps = highWatermark > writtenOffset;
+            // A replicated log keeps its appends pending, because the cluster may still commit
+            // them.
+            boolean keeps = replicated || highWatermark > writtenOffset;
             if (phase == Phase.CLOSING || !keeps) {
                 discardUnwritten(why);
             }
@@ -628,7 +761,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         lock.lock();
         try {
             target = writer;
-            if (phase != Phase.LEADING || target == null || !open.equals(storage)) {
+            if (!acceptsBatches() || target == null || !open.equals(storage)) {
                 return;
             }
             failure = cause;
@@ -670,7 +803,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         boolean offsetsLow;
         lock.lock();
         try {
-            snapshotDue = state.isSnapshotDue(highWatermark);
+            snapshotDue = state.isSnapshotDue(durableOffset());
             offsetsLow = !reserving && logEnd > offsetBound - RESERVED_OFFSETS / 2;
             reserving |= offsetsLow;
         } finally {
@@ -736,7 +869,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     /** Returns a snapshot for the state file, or null. See {@link LogState#takeSnapshot}. */
     public byte @Nullable [] takeSnapshot(boolean last) {
-        return locked(() -> state.takeSnapshot(last, logEnd, highWatermark));
+        return locked(() -> state.takeSnapshot(last, logEnd, durableOffset()));
     }
 
     /** Records the bytes replayed at opening, which the next opening would have to replay again. */
@@ -755,8 +888,40 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     // The following methods are called with the lock held.
 
+    /**
+     * Changes the phase. No other method assigns it.
+     *
+     * @throws IllegalStateException if the transition is not allowed
+     */
+    private void transitionTo(Phase next) {
+        if (next == phase) {
+            if (acceptsBatches()) {
+                throw new IllegalStateException(info + " is already " + phase);
+            }
+            return;
+        }
+        if (!phase.canChangeTo(next)) {
+            throw new IllegalStateException(info + " cannot change from " + phase + " to " + next);
+        }
+        LOG.debug("{} changes from {} to {} at offset {}", info, phase, next, logEnd);
+        phase = next;
+    }
+
+    private boolean acceptsBatches() {
+        return phase == Phase.LEADING || phase == Phase.FOLLOWING;
+    }
+
     private boolean writes() {
-        return phase == Phase.LEADING || phase == Phase.CLOSING;
+        return acceptsBatches() || phase == Phase.CLOSING;
+    }
+
+    /** Returns the offset up to which the engine may receive batches. */
+    private long writableEnd() {
+        return replicated ? highWatermark : logEnd;
+    }
+
+    private long stableStoredEnd() {
+        return Math.min(lastStable, replicated ? forcedOffset : writtenOffset);
     }
 
     /** Queues the partition for the writer's next round, unless its batches are being held. */

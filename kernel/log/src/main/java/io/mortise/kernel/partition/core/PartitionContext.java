@@ -13,6 +13,8 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -20,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * @param files the partition state folder
  * @param budget decides whether a partition may track more producers
+ * @param replication the cluster that replicates the logs, or null on a single node
  */
 public record PartitionContext(
         PartitionOptions options,
@@ -33,4 +36,10 @@ public record PartitionContext(
         PartitionMetrics metrics,
         DamagedRanges damage,
         CommitRule commitRule,
-        AtomicReference<MemoryBudget> budget) {}
+        AtomicReference<MemoryBudget> budget,
+        @Nullable Replication replication) {
+    /** Returns true if this node is a member of a cluster. */
+    public boolean isReplicated() {
+        return replication != null;
+    }
+}

@@ -20,6 +20,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+
 /**
  * Validates the appends of one partition, assigns their offsets and copies them into the ring. It
  * is a part of {@link LogStateMachine}, which calls {@link #sequence} with its lock held.
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class Sequencer {
     /** The number of producers that a partition accepts even when the heap is full. */
     private static final int PRODUCERS_AT_FULL_HEAP = 16;
+
+    /** The result of {@link #copy} if the ring or the writer has no room. */
+    static final long NO_ROOM = -1;
 
     private final PartitionInfo log;
     private final PartitionContext context;
@@ -109,8 +114,9 @@ public final class Sequencer {
                 return into.refused(refusal);
             }
         }
-        if (target.disk().isFull() && marker == null && holdsClientRecords) {
-            return into.refused(log.cannotWrite(target.disk().fullMessage()));
+        String fullDisk = target.disk().refusalMessage();
+        if (fullDisk != null && marker == null && holdsClientRecords) {
+            return into.refused(log.cannotWrite(fullDisk));
         }
         if (!target.admits(batches.readableBytes())) {
             return into.refused(writerBehind);
@@ -123,6 +129,87 @@ public final class Sequencer {
         return chunk == null
                 ? into.refused(ringFull)
                 : place(chunk, batches, marker, epoch, logEnd, into);
+    }
+
+    /**
+     * Checks that committed batches are the leader's own next ones, and returns their end offset.
+     *
+     * @throws IllegalStateException if they are not
+     */
+    long confirm(ByteBuffer batches, int leaderEpoch, long highWatermark, long logEnd) {
+        long end = highWatermark;
+        for (int at = batches.position();
+                at < batches.limit();
+                at += BatchHeader.sizeInBytes(batches, at)) {
+            if (BatchHeader.leaderEpoch(batches, at) != leaderEpoch
+                    || BatchHeader.baseOffset(batches, at) != end
+                    || BatchHeader.lastOffset(batches, at) >= logEnd) {
+                throw mismatch(
+                        batches,
+                        at,
+                        "it leads in epoch "
+                                + leaderEpoch
+                                + " and has committed up to offset "
+                                + end);
+            }
+            end = BatchHeader.lastOffset(batches, at) + 1;
+        }
+        return end;
+    }
+
+    /**
+     * Places committed batches of another leader at the end of the log. Batches below the end are
+     * skipped, because a restart applies entries again that the engine has already stored.
+     *
+     * @return the new log end offset, or {@link #NO_ROOM}
+     * @throws IllegalStateException if the batches leave a gap or contradict the log
+     */
+    long copy(ByteBuffer batches, long logStart, long logEnd, EngineWriter target) {
+        int at = batches.position();
+        for (;
+                at < batches.limit() && BatchHeader.lastOffset(batches, at) < logEnd;
+                at += BatchHeader.sizeInBytes(batches, at)) {
+            long base = BatchHeader.baseOffset(batches, at);
+            if (base >= logStart && state.epochAt(base) != BatchHeader.leaderEpoch(batches, at)) {
+                throw mismatch(
+                        batches, at, "it has epoch " + state.epochAt(base) + " at that offset");
+            }
+        }
+        int bytes = batches.limit() - at;
+        if (bytes == 0) {
+            return logEnd;
+        }
+        if (BatchHeader.baseOffset(batches, at) != logEnd) {
+            throw mismatch(batches, at, "it ends at offset " + logEnd);
+        }
+        RingChunk chunk = target.admits(bytes) ? ring.reserve(bytes, logEnd) : null;
+        if (chunk == null) {
+            return NO_ROOM;
+        }
+        int first = chunk.limit();
+        chunk.view.put(first, batches, at, bytes);
+        long end = logEnd;
+        long nowMillis = context.clock().wallMillis();
+        for (int next = first;
+                next < first + bytes;
+                next += BatchHeader.sizeInBytes(chunk.view, next)) {
+            chunk.index(next, end);
+            state.copied(chunk.view, next, nowMillis);
+            end = BatchHeader.lastOffset(chunk.view, next) + 1;
+        }
+        chunk.publish(first + bytes, end, context.clock().nanoTime());
+        target.addUnwritten(bytes);
+        return end;
+    }
+
+    private IllegalStateException mismatch(ByteBuffer batches, int at, String why) {
+        return new IllegalStateException(
+                "%s cannot apply the committed batch with offset %d and epoch %d, because %s"
+                        .formatted(
+                                log,
+                                BatchHeader.baseOffset(batches, at),
+                                BatchHeader.leaderEpoch(batches, at),
+                                why));
     }
 
     private @Nullable Refusal admitProducer(ByteBuf batch) {

@@ -5,6 +5,7 @@ package io.mortise.kernel.partition.core;
 
 import io.mortise.kernel.partition.ring.RingChunk;
 import io.mortise.spi.Durability;
+import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.LogStorage;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,12 @@ final class WriteRun {
      * The size at which a round stops taking chunks of a partition, so that others are not starved.
      */
     private static final int MAX_BYTES = 8 << 20;
+
+    /**
+     * Passes the engine the epoch of each append's first batch. A replica also writes batches of
+     * earlier leaders, and may write them again after a restart.
+     */
+    static final int EPOCH_OF_BATCHES = -1;
 
     @Nullable LogStateMachine log;
     @Nullable LogStorage storage;
@@ -44,28 +51,30 @@ final class WriteRun {
     }
 
     /**
-     * Adds the unwritten batches of a ring's chunks until the run is full. The caller must hold the
-     * partition's lock.
+     * Adds the unwritten batches below the offset {@code end} until the run is full. The caller
+     * must hold the partition's lock.
      */
-    void addUnwritten(RingChunk[] ring) {
+    void addUnwritten(RingChunk[] ring, long end) {
         int first = ring.length;
         while (first > 0 && !ring[first - 1].fullyWritten()) {
             first--;
         }
         for (int i = first; i < ring.length && bytes < MAX_BYTES; i++) {
-            add(ring[i]);
+            if (ring[i].writtenOffset() < end) {
+                add(ring[i], end);
+            }
         }
     }
 
-    private void add(RingChunk chunk) {
+    private void add(RingChunk chunk, long end) {
         if (count == chunks.length) {
             chunks = Arrays.copyOf(chunks, count * 2);
             limits = Arrays.copyOf(limits, count * 2);
             ends = Arrays.copyOf(ends, count * 2);
         }
         chunks[count] = chunk;
-        limits[count] = chunk.limit();
-        ends[count] = chunk.endOffset();
+        limits[count] = chunk.positionOf(end);
+        ends[count] = Math.min(end, chunk.endOffset());
         records += (int) (ends[count] - chunk.writtenOffset());
         bytes += limits[count] - chunk.writtenPosition();
         count++;
@@ -87,7 +96,11 @@ final class WriteRun {
             RingChunk chunk = chunk(i);
             ByteBuffer source = chunk.writerView;
             source.limit(limits[i]).position(chunk.writtenPosition());
-            target.append(leaderEpoch, chunk.writtenOffset(), ends[i], source);
+            int epoch =
+                    leaderEpoch == EPOCH_OF_BATCHES
+                            ? BatchHeader.leaderEpoch(source, source.position())
+                            : leaderEpoch;
+            target.append(epoch, chunk.writtenOffset(), ends[i], source);
         }
     }
 

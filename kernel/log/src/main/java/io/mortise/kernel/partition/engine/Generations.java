@@ -6,6 +6,7 @@ package io.mortise.kernel.partition.engine;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.engine.GenerationChain.Link;
 import io.mortise.kernel.partition.settings.Generation;
 import io.mortise.kernel.partition.settings.PartitionInfo;
@@ -134,17 +135,21 @@ public final class Generations {
         return found;
     }
 
-    private static boolean isNonPersistent(HostedEngine hosted) {
+    /** Returns true if the engine loses all its data at a restart. */
+    public static boolean isNonPersistent(HostedEngine hosted) {
         Set<Durability> given = hosted.engine().durabilities();
         return !given.contains(Durability.OS) && !given.contains(Durability.DISK);
     }
 
     /**
-     * Returns true if {@code active} is not the partition's first generation. Offsets must then
-     * continue across restarts even if its engine loses all data.
+     * Returns true if offsets must be reserved, so that they continue across restarts although the
+     * engine loses all data. The first generation starts again at 0, and a replicated log continues
+     * at its checkpoint.
      */
-    private boolean isLaterGeneration(Generation active) {
-        return active.number() != PartitionSettings.first(log.topic(), id.partition()).number();
+    private boolean reservesOffsets(HostedEngine hosted, Generation active) {
+        return isNonPersistent(hosted)
+                && !context.isReplicated()
+                && active.number() != PartitionSettings.first(log.topic(), id.partition()).number();
     }
 
     // Opening.
@@ -196,7 +201,13 @@ public final class Generations {
     private Link openActive(PartitionSettings settings, int epoch) throws IOException {
         GenerationList known = list();
         HostedEngine hosted = engine(known.active().engine());
-        boolean forgetful = isNonPersistent(hosted) && isLaterGeneration(known.active());
+        Replication replication = context.replication();
+        if (replication != null && isNonPersistent(hosted)) {
+            // The log has lost its records, and the entries after the checkpoint refill it.
+            long start = Math.max(known.active().startOffset(), replication.checkpointed(id).end());
+            return openLog(hosted, known.restartedAt(start).active(), settings, epoch);
+        }
+        boolean forgetful = reservesOffsets(hosted, known.active());
         LogId logId = id.inGeneration(known.active().number());
         if (forgetful && !hosted.engine().logs().contains(logId)) {
             known = known.restartedAt(Math.max(known.active().startOffset(), known.reserved()));
@@ -230,10 +241,14 @@ public final class Generations {
 
     /**
      * Returns the durability level for opening a log. The engine of an older generation may not
-     * support the topic's current level.
+     * support the topic's current level. A replicated log is always forced, because checkpoints
+     * rely on that.
      */
-    private static Durability level(HostedEngine hosted, PartitionSettings settings) {
+    public Durability level(HostedEngine hosted, PartitionSettings settings) {
         Set<Durability> given = hosted.engine().durabilities();
+        if (context.isReplicated() && given.contains(Durability.DISK)) {
+            return Durability.DISK;
+        }
         if (given.contains(settings.durability()) || given.isEmpty()) {
             return settings.durability();
         }
@@ -336,7 +351,7 @@ public final class Generations {
      */
     public long reserve(GenerationChain chain, long end) throws IOException {
         Link active = chain.active();
-        if (!isNonPersistent(active.engine()) || !isLaterGeneration(active.generation())) {
+        if (!reservesOffsets(active.engine(), active.generation())) {
             return Long.MAX_VALUE;
         }
         GenerationList known = list();
@@ -349,7 +364,7 @@ public final class Generations {
     /** Records the final end offset at close, which releases the reserved offsets above it. */
     public void saveEndOffset(GenerationChain chain, long end) throws IOException {
         Link active = chain.active();
-        if (isNonPersistent(active.engine()) && isLaterGeneration(active.generation())) {
+        if (reservesOffsets(active.engine(), active.generation())) {
             save(list().withReserved(end));
         }
     }

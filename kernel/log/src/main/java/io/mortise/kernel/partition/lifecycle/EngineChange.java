@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Moves a partition from one storage engine to another while it remains the leader. Follows the
- * threading rules of {@link LogControl} and runs under its lock.
+ * Moves a partition from one storage engine to another while it remains open. Follows the threading
+ * rules of {@link LogControl} and runs under its lock.
  */
 final class EngineChange {
     private static final Logger LOG = LoggerFactory.getLogger(EngineChange.class);
@@ -75,7 +75,7 @@ final class EngineChange {
     private void completeMove(GenerationChain open) {
         try {
             PartitionSettings settings = PartitionSettings.of(log.info().topic());
-            if (!log.isLeading()) {
+            if (!log.isOpen()) {
                 resumeOnCurrentEngine(open); // the log is being closed or will be reopened
                 return;
             }
@@ -85,7 +85,7 @@ final class EngineChange {
                 return;
             }
             if (Generations.behind(open, settings)) {
-                generations.begin(open, settings, log.leaderEpoch());
+                generations.begin(open, settings, control.openingEpoch());
                 log.offsetsReserved(generations.reserve(open, open.endOffset()));
                 log.info().configure(settings);
                 generations.drop(open, open.startOffset());
@@ -119,7 +119,7 @@ final class EngineChange {
      */
     private boolean restoreDurability(GenerationChain open, PartitionSettings settings) {
         try {
-            open.configure(settings.logConfig(settings.durability(), 0));
+            open.configure(control.engineConfig(open, settings));
             return true;
         } catch (IOException | RuntimeException e) {
             log.storageFailed(
@@ -129,7 +129,7 @@ final class EngineChange {
                                     + " level",
                             e));
             // If the log is being closed, its pending appends must still be written.
-            return !log.isLeading();
+            return !log.isOpen();
         }
     }
 

@@ -7,16 +7,19 @@ import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.GenerationChain;
 import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.engine.PlaceFile;
 import io.mortise.kernel.partition.producer.PartitionState;
 import io.mortise.kernel.partition.settings.PartitionSettings;
+import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogStorage;
 
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,10 @@ public final class LogControl {
     private final Listener listener;
     private final PartitionContext context;
     private final LogId id;
+
+    /** The partition's epoch in the metadata. A replicated log leads with this plus the term. */
+    private final int baseEpoch;
+
     private final StateFile stateFile;
     private final Generations generations;
     private final EngineChange change;
@@ -89,6 +96,7 @@ public final class LogControl {
         this.listener = listener;
         this.context = context;
         this.id = log.info().logId();
+        this.baseEpoch = log.leaderEpoch();
         this.stateFile = new StateFile(context.files(), id);
         this.generations = new Generations(log.info(), context, engines);
         this.change = new EngineChange(log, context, this);
@@ -166,12 +174,44 @@ public final class LogControl {
             if (!waitsForDirectory()) {
                 openNow(epoch);
                 tries = 0;
-                listener.leadershipWon();
+                if (context.isReplicated()) {
+                    promote();
+                } else {
+                    listener.leadershipWon();
+                }
                 applySettings();
             }
         } catch (IOException | RuntimeException e) {
             openLater(epoch, e);
         }
+    }
+
+    /** Makes a replicated log the leader, if it is open and this node leads the cluster. */
+    public void promote() {
+        Replication replication = context.replication();
+        lock.lock();
+        try {
+            long term = replication == null ? Replication.NO_TERM : replication.term();
+            if (term != Replication.NO_TERM && log.promote(Math.toIntExact(baseEpoch + term))) {
+                listener.leadershipWon();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the epoch with which the engine opens a log. No later append has a lower one. */
+    int openingEpoch() {
+        return context.isReplicated() ? baseEpoch : log.leaderEpoch();
+    }
+
+    /** Returns the configuration of the engine that receives the appends. */
+    LogConfig engineConfig(GenerationChain open, PartitionSettings settings) {
+        Durability level =
+                context.isReplicated()
+                        ? generations.level(open.active().engine(), settings)
+                        : settings.durability();
+        return settings.logConfig(level, 0);
     }
 
     /**
@@ -213,11 +253,16 @@ public final class LogControl {
             PartitionState state = state(replay, opened);
             listener.opened(opened);
             storage = opened;
-            int least = Math.max(epoch, state.epochs().latest() + 1);
             log.offsetsReserved(generations.reserve(opened, opened.endOffset()));
             EngineWriter writer = opened.active().engine().writer();
             boolean moves = Generations.behind(opened, settings);
-            log.lead(writer, opened, state, context.epochs().reserveAtLeast(least), moves);
+            Replication replication = context.replication();
+            if (replication == null) {
+                int least = Math.max(epoch, state.epochs().latest() + 1);
+                log.lead(writer, opened, state, context.epochs().reserveAtLeast(least), moves);
+            } else {
+                log.follow(writer, opened, state, checkpointedStart(replication, opened), moves);
+            }
             log.replayed(replay.bytes());
         } catch (IOException | RuntimeException e) {
             storage = null;
@@ -226,7 +271,23 @@ public final class LogControl {
         }
     }
 
+    /** Returns the checkpoint's start offset, after checking that the log reaches its end. */
+    private long checkpointedStart(Replication replication, GenerationChain opened) {
+        Replication.Range checkpointed = replication.checkpointed(id);
+        if (opened.endOffset() < checkpointed.end()) {
+            throw new RefusedException(
+                    Reason.CORRUPT,
+                    "its log ends at offset %d, but the cluster has committed it up to offset %d, and copying a replica from another node is not supported yet"
+                            .formatted(opened.endOffset(), checkpointed.end()));
+        }
+        return checkpointed.start();
+    }
+
     private PartitionState state(LogReplay replay, GenerationChain opened) throws IOException {
+        if (context.isReplicated() && Generations.isNonPersistent(opened.active().engine())) {
+            // The state file may have open transactions whose markers were lost with the records.
+            stateFile.delete();
+        }
         PartitionState saved = stateFile.read();
         boolean ofLostBatches = saved != null && saved.offset() > opened.endOffset();
         PartitionState state = replay.state(saved);
@@ -317,6 +378,12 @@ public final class LogControl {
      *     failure counts as consecutive, and consecutive failures delay the reopening
      */
     public void failed(Refusal why, boolean proven) {
+        Replication replication = context.replication();
+        if (replication != null) {
+            // Reopening only this log would assign offsets again that the cluster may commit.
+            replication.failed("the storage of " + log + " failed");
+            return;
+        }
         lock.lock();
         try {
             if (!log.isRecovering()) {
@@ -535,7 +602,7 @@ public final class LogControl {
             return;
         }
         try {
-            open.configure(settings.logConfig(settings.durability(), 0));
+            open.configure(engineConfig(open, settings));
             log.info().configure(settings);
         } catch (IOException e) {
             LOG.error(

@@ -7,20 +7,15 @@ import io.mortise.kernel.partition.core.DamagedRanges;
 import io.mortise.kernel.partition.producer.PartitionState;
 import io.mortise.kernel.partition.read.HeaderWalk;
 import io.mortise.kernel.partition.settings.PartitionInfo;
-import io.mortise.kernel.record.TransactionMarker;
-import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * Rebuilds a partition's state from its state file and the headers of the batches after it. Damaged
@@ -112,32 +107,11 @@ final class LogReplay {
                 return next;
             }
             for (LogSlice.Part part : slice.parts()) {
-                HeaderWalk.over(part, (batches, at) -> replay(state, batches, at));
+                HeaderWalk.over(
+                        part, (batches, at) -> state.replay(batches, at, nowMillis, !compacted));
             }
             bytes += slice.sizeInBytes();
             return slice.nextOffset();
-        }
-    }
-
-    private void replay(PartitionState state, ByteBuffer batches, int at) {
-        long base = BatchHeader.baseOffset(batches, at);
-        state.epochs().begin(BatchHeader.leaderEpoch(batches, at), base);
-        int attributes = BatchHeader.attributes(batches, at);
-        if ((attributes & BatchHeader.CONTROL) != 0) {
-            replayMarker(state, batches, at);
-        } else if (BatchHeader.producerId(batches, at) >= 0) {
-            boolean appendTime = (attributes & BatchHeader.LOG_APPEND_TIME) != 0;
-            long time = appendTime ? BatchHeader.maxTimestamp(batches, at) : -1;
-            state.remember(batches, at, time, nowMillis, !compacted);
-        }
-    }
-
-    private void replayMarker(PartitionState state, ByteBuffer batches, int at) {
-        int size = BatchHeader.sizeInBytes(batches, at);
-        ByteBuf batch = Unpooled.wrappedBuffer(batches.slice(at, size));
-        TransactionMarker marker = TransactionMarker.read(batch, 0);
-        if (marker != null) {
-            state.remember(marker, BatchHeader.baseOffset(batches, at), nowMillis);
         }
     }
 }

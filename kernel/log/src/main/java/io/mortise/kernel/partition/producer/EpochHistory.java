@@ -38,6 +38,15 @@ public final class EpochHistory {
         count++;
     }
 
+    /** Returns the epoch that contains {@code offset}, or -1 if all epochs start later. */
+    int epochAt(long offset) {
+        int at = count - 1;
+        while (at >= 0 && starts[at] > offset) {
+            at--;
+        }
+        return at < 0 ? -1 : epochs[at];
+    }
+
     /** Returns the largest epoch not above {@code epoch} and its end offset, as Kafka does. */
     EpochEnd endOf(int epoch, long logEndOffset) {
         if (count == 0 || epoch < 0 || epoch > latest()) {

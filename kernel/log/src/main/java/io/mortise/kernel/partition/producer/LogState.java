@@ -111,6 +111,17 @@ public final class LogState {
         bytesSinceSnapshot += bytes;
     }
 
+    /** Updates the state with the batch at {@code at}, which another node has sequenced. */
+    public void copied(ByteBuffer view, int at, long nowMillis) {
+        known.replay(view, at, nowMillis, true);
+        bytesSinceSnapshot += BatchHeader.sizeInBytes(view, at);
+    }
+
+    /** Returns the leader epoch of an offset in the log, or -1 if it is unknown. */
+    public int epochAt(long offset) {
+        return known.epochs().epochAt(offset);
+    }
+
     /** Counts replayed bytes, which the state file does not cover, towards the next snapshot. */
     public void replayed(long bytes) {
         bytesSinceSnapshot += bytes;

@@ -5,6 +5,7 @@ package io.mortise.kernel.partition.producer;
 
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.record.BatchHeader;
+import io.netty.buffer.Unpooled;
 
 import java.nio.ByteBuffer;
 
@@ -44,6 +45,28 @@ public record PartitionState(
         if (transactional && producer.openFrom() == ProducerState.NONE_OPEN) {
             producer.open(base);
             transactions.begin(producerId, base);
+        }
+    }
+
+    /**
+     * Updates the state with a stored batch of any kind.
+     *
+     * @param whole see {@link ProducerStates#remember}
+     */
+    public void replay(ByteBuffer batches, int at, long nowMillis, boolean whole) {
+        long base = BatchHeader.baseOffset(batches, at);
+        epochs.begin(BatchHeader.leaderEpoch(batches, at), base);
+        int attributes = BatchHeader.attributes(batches, at);
+        if ((attributes & BatchHeader.CONTROL) != 0) {
+            ByteBuffer batch = batches.slice(at, BatchHeader.sizeInBytes(batches, at));
+            TransactionMarker marker = TransactionMarker.read(Unpooled.wrappedBuffer(batch), 0);
+            if (marker != null) {
+                remember(marker, base, nowMillis);
+            }
+        } else if (BatchHeader.producerId(batches, at) >= 0) {
+            boolean appendTime = (attributes & BatchHeader.LOG_APPEND_TIME) != 0;
+            long time = appendTime ? BatchHeader.maxTimestamp(batches, at) : -1;
+            remember(batches, at, time, nowMillis, whole);
         }
     }
 

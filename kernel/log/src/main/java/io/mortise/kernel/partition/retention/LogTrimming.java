@@ -5,6 +5,7 @@ package io.mortise.kernel.partition.retention;
 
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.engine.GenerationChain;
 import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.settings.PartitionSettings;
@@ -22,20 +23,30 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Removes data from an open log, by advancing its start offset or by replacing a range with its
  * compacted form. Follows the threading rules of {@link LogControl} and changes the log under its
  * lock.
+ *
+ * <p>In a cluster, the leader decides a new start offset and every replica applies it from an
+ * entry. It takes effect for readers at once, and the engine deletes the records when it has forced
+ * them.
  */
 public final class LogTrimming {
     private static final Logger LOG = LoggerFactory.getLogger(LogTrimming.class);
+
+    private static final long ENGINE_RETRY_NANOS = 250_000_000;
 
     private final LogStateMachine log;
     private final LogControl control;
     private final RetentionHolds holds;
     private final LogId id;
+    private final PartitionContext context;
     private final OverdueRecords overdue = new OverdueRecords();
+    private final AtomicBoolean deletionScheduled = new AtomicBoolean();
 
     /**
      * Creates the trimming of one log.
@@ -49,6 +60,7 @@ public final class LogTrimming {
             PartitionContext context) {
         this.log = log;
         this.control = control;
+        this.context = context;
         this.holds = new RetentionHolds(partition, context, this::deleteExpired);
         this.id = log.info().logId();
     }
@@ -85,12 +97,111 @@ public final class LogTrimming {
     }
 
     /**
-     * Permanently deletes the records below {@code offset}. Returns a refusal, or null on success.
+     * Permanently deletes the records below {@code offset}.
+     *
+     * @param done receives a refusal, or null on success; on a single node, before this method
+     *     returns
      */
-    public @Nullable Refusal advanceStart(long offset) {
+    public void advanceStart(long offset, Consumer<@Nullable Refusal> done) {
+        Replication replication = context.replication();
+        if (log.storage() == null) {
+            done.accept(log.unavailable());
+        } else if (offset <= log.logStartOffset()) {
+            done.accept(null);
+        } else if (offset > log.highWatermark()) {
+            done.accept(beyondHighWatermark(offset));
+        } else if (replication == null) {
+            done.accept(deleteBelow(offset));
+        } else {
+            replication
+                    .proposeStart(id, offset)
+                    .whenComplete(
+                            (_, failure) -> done.accept(failure == null ? null : notCommitted()));
+        }
+    }
+
+    private Refusal beyondHighWatermark(long offset) {
+        return new Refusal(
+                Reason.OFFSET_OUT_OF_RANGE,
+                log.info().label()
+                        + ": cannot delete the records below offset "
+                        + offset
+                        + " because the high watermark is "
+                        + log.highWatermark());
+    }
+
+    private Refusal notCommitted() {
+        return new Refusal(
+                Reason.NOT_LEADER,
+                log.info().label() + ": this node is no longer the leader. Try again");
+    }
+
+    /** Applies a start offset that the cluster has committed. Does not block. */
+    public void applyStart(long offset) {
+        if (offset > log.logStartOffset()) {
+            log.startAdvanced(offset);
+            holds.onStartAdvanced(offset);
+            scheduleDeletion();
+        }
+    }
+
+    private void scheduleDeletion() {
+        if (deletionScheduled.compareAndSet(false, true)) {
+            context.scheduler().schedule(this::deleteBelowStart, ENGINE_RETRY_NANOS);
+        }
+    }
+
+    /** Makes the engine of a replicated log delete the records below the log start offset. */
+    public void deleteBelowStart() {
+        deletionScheduled.set(false);
+        LogStorage open = log.storage();
+        long start = log.logStartOffset();
+        if (open == null || open.startOffset() >= start) {
+            return;
+        }
+        if (log.durableOffset() < start) {
+            scheduleDeletion();
+        } else {
+            deleteBelow(start);
+        }
+    }
+
+    /**
+     * Applies a thinning that the cluster has committed, in the background. A node that stops
+     * before that keeps the batches until retention or a later thinning deletes them.
+     */
+    public void applyThinning(Replication.Range range, long[] needed) {
+        context.scheduler().schedule(() -> thin(range, needed), ENGINE_RETRY_NANOS);
+    }
+
+    private void thin(Replication.Range range, long[] needed) {
+        LogStorage open = log.storage();
+        if (open == null || !log.isOpen()) {
+            return;
+        }
+        // The state file must cover the range, or a restart could lose the start of an epoch.
+        if (control.snapshotUpTo(range.end()) < range.end()) {
+            applyThinning(range, needed);
+            return;
+        }
+        try {
+            long start = Math.max(range.start(), log.logStartOffset());
+            ExtentThinning.run(this, open, start, range.end(), needed);
+        } catch (IOException | RuntimeException e) {
+            if (log.isOpen() && log.logStartOffset() <= range.start()) {
+                LOG.warn(
+                        "Cannot delete acknowledged messages of {} below offset {}",
+                        log,
+                        range.end(),
+                        e);
+            }
+        }
+    }
+
+    private @Nullable Refusal deleteBelow(long offset) {
         try {
             return control.callExclusively(
-                    open -> open == null ? log.unavailable() : advanceStart(open, offset));
+                    open -> open == null ? log.unavailable() : deleteBelow(open, offset));
         } catch (IOException e) {
             LOG.error(
                     "{}: start cannot be advanced to offset {}, so older records may not have been"
@@ -105,18 +216,12 @@ public final class LogTrimming {
         }
     }
 
-    private @Nullable Refusal advanceStart(GenerationChain open, long offset) throws IOException {
-        if (offset <= log.logStartOffset()) {
+    private @Nullable Refusal deleteBelow(GenerationChain open, long offset) throws IOException {
+        if (offset <= open.startOffset()) {
             return null;
         }
         if (offset > log.highWatermark()) {
-            return new Refusal(
-                    Reason.OFFSET_OUT_OF_RANGE,
-                    log.info().label()
-                            + ": cannot delete the records below offset "
-                            + offset
-                            + " because the high watermark is "
-                            + log.highWatermark());
+            return beyondHighWatermark(offset); // the log was reopened meanwhile
         }
         if (offset > open.endOffset()) {
             return new Refusal(
@@ -165,10 +270,8 @@ public final class LogTrimming {
         long wanted = Math.min(end, Math.max(byExtents, overdue(open, byExtents, end, nowMillis)));
         long offset = holds.allowed(wanted);
         if (offset > log.logStartOffset()) {
-            Refusal refusal = advanceStart(offset);
-            if (refusal == null) {
-                LOG.debug("Retention advanced the start offset of log {} to {}", id, offset);
-            }
+            LOG.debug("Retention advances the start offset of log {} to {}", id, offset);
+            advanceStart(offset, _ -> {});
         }
         return wanted;
     }

@@ -132,7 +132,7 @@ public final class RingChunk {
     }
 
     /** Indexes a batch that is about to be published, if it is far enough from the last entry. */
-    void index(int position, long offset) {
+    public void index(int position, long offset) {
         int size = indexSize;
         if (size == 0 || position - indexPositions[size - 1] >= INDEX_INTERVAL_BYTES) {
             indexPositions[size] = position;
@@ -152,6 +152,14 @@ public final class RingChunk {
     public void written(int position, long offset) {
         writtenPosition = position;
         writtenOffset = offset;
+    }
+
+    /**
+     * Returns the position of the batch that starts at {@code offset}, or the limit if the chunk
+     * ends before it. The caller must hold the partition's lock.
+     */
+    public int positionOf(long offset) {
+        return offset >= endOffset ? limit : find(offset, limit);
     }
 
     /**

@@ -40,6 +40,7 @@ public final class RingMemory {
     private final ConcurrentLinkedDeque<RingChunk> oldestFirst = new ConcurrentLinkedDeque<>();
     private final ConcurrentLinkedQueue<Waiter> waiters = new ConcurrentLinkedQueue<>();
     private final ReentrantLock reclaiming = new ReentrantLock();
+    private volatile boolean exhausted;
 
     public RingMemory(long budgetBytes) {
         this.budgetBytes = budgetBytes;
@@ -104,10 +105,17 @@ public final class RingMemory {
                 }
             }
             long used = usedBytes.get();
-            return used == 0 || used + bytes <= budgetBytes;
+            boolean fits = used == 0 || used + bytes <= budgetBytes;
+            exhausted = !fits;
+            return fits;
         } finally {
             reclaiming.unlock();
         }
+    }
+
+    /** Returns true if the last {@link #reclaim} failed, so that memory waits for a write round. */
+    public boolean isExhausted() {
+        return exhausted;
     }
 
     private static boolean tryEvict(RingChunk chunk) {

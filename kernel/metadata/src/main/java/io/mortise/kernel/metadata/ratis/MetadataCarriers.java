@@ -59,7 +59,7 @@ public final class MetadataCarriers {
                                 + GROUP
                                 + "); set 'metadata.carrier: ratis' again");
             }
-            return new LocalMetadataLog(data, LOCAL, SNAPSHOT_BYTES);
+            return local(data);
         }
         List<RatisSettings.Peer> peers =
                 config.peers().stream()
@@ -68,13 +68,18 @@ public final class MetadataCarriers {
         RatisSettings settings =
                 RatisSettings.of(data.root().resolve(GROUP), clusterId, nodeId, peers);
         boolean seeds = settings.founder() && !data.list(LOCAL).isEmpty();
-        List<byte[]> seed = seeds ? local(data, scheduler, random) : List.of();
+        List<byte[]> seed = seeds ? seed(data, scheduler, random) : List.of();
         return new RatisMetadataLog(settings, seed, random, clock);
     }
 
-    private static List<byte[]> local(
+    /** Returns the metadata log on this node's disk, not yet started. */
+    public static MetadataLog local(DiskFileLayer data) {
+        return new LocalMetadataLog(data, LOCAL, SNAPSHOT_BYTES);
+    }
+
+    private static List<byte[]> seed(
             DiskFileLayer data, Scheduler scheduler, RandomGenerator random) throws IOException {
-        LocalMetadataLog log = new LocalMetadataLog(data, LOCAL, SNAPSHOT_BYTES);
+        MetadataLog log = local(data);
         try (Metadata alone = Metadata.open(log, scheduler, random)) {
             LOG.info(
                     "If the metadata group is new, it starts with this node's local metadata ({}"

@@ -1,0 +1,494 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.admin.AdminRouter;
+import io.mortise.kernel.admin.BackupRoutes;
+import io.mortise.kernel.admin.ClientRoutes;
+import io.mortise.kernel.admin.ClusterRoutes;
+import io.mortise.kernel.admin.ConnectorPluginRoutes;
+import io.mortise.kernel.admin.ConnectorRoutes;
+import io.mortise.kernel.admin.DelayedRoutes;
+import io.mortise.kernel.admin.ExchangeRoutes;
+import io.mortise.kernel.admin.GroupRoutes;
+import io.mortise.kernel.admin.MessageRoutes;
+import io.mortise.kernel.admin.QueueRoutes;
+import io.mortise.kernel.admin.RequestAudit;
+import io.mortise.kernel.admin.RetainedRoutes;
+import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.admin.SecurityRoutes;
+import io.mortise.kernel.admin.SessionRoutes;
+import io.mortise.kernel.admin.StorageRoutes;
+import io.mortise.kernel.admin.TenantRoutes;
+import io.mortise.kernel.admin.TopicConsumerRoutes;
+import io.mortise.kernel.admin.TopicDependents;
+import io.mortise.kernel.admin.TopicRoutes;
+import io.mortise.kernel.admin.TransactionRoutes;
+import io.mortise.kernel.backup.BackupOrigin;
+import io.mortise.kernel.backup.BackupSource;
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.connector.ConnectorRuntime;
+import io.mortise.kernel.connector.ConnectorServices;
+import io.mortise.kernel.control.ControlServer;
+import io.mortise.kernel.control.PluginRequests;
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
+import io.mortise.kernel.delivery.lookup.StampRecovery;
+import io.mortise.kernel.directory.DataDirectory;
+import io.mortise.kernel.held.BrokerHeldMessages;
+import io.mortise.kernel.held.HeldLimits;
+import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.listener.SlowReaders;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataLimits;
+import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.position.Positions;
+import io.mortise.kernel.position.Transactions;
+import io.mortise.kernel.postings.Postings;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.runtime.BackgroundThreads;
+import io.mortise.kernel.runtime.BrokerMemory;
+import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.JvmMemory;
+import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.kernel.security.AccessRules;
+import io.mortise.kernel.security.AdministratorImport;
+import io.mortise.kernel.security.BrokerAccessControl;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.ListenerGuard;
+import io.mortise.kernel.security.MetadataUsers;
+import io.mortise.kernel.security.UsersFileWarnings;
+import io.mortise.kernel.security.UsersImport;
+import io.mortise.kernel.session.SessionRegistry;
+import io.mortise.kernel.state.StateCounters;
+import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.kernel.transaction.PluginTransactions;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.storage.KeyValueSpace;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Starts the components that serve clients: security, sessions, queues, connectors, protocols and
+ * administration. A single node starts them at once, and a cluster's member when it is elected.
+ * Nothing that writes metadata or records may start earlier, because it would act on state that is
+ * incomplete.
+ */
+final class ActiveServices {
+    private static final Logger LOG = LoggerFactory.getLogger(ActiveServices.class);
+
+    /** The transaction timeout of connectors, which equals the default of Kafka's producer. */
+    private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final NodeServices node;
+    private final Closings closings;
+    private final BrokerOptions options;
+    private final CurrentConfig config;
+    private final PluginEnvironment environment;
+    private final DiskFileLayer files;
+    private final DataDirectory directory;
+    private final BrokerMemory memory;
+    private final Listeners listeners;
+    private final PluginHost plugins;
+    private final RunningProtocols protocols;
+    private final Readiness readiness;
+    private final LogDisks disks;
+    private final LogHost logs;
+    private final BrokerTopics topics;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final RandomGenerator random;
+    private final BrokerMetrics metrics;
+    private final Metadata metadata;
+    private final String clusterId;
+    private final BrokerSecurity security;
+    private volatile @Nullable ConsoleAccess console;
+    private volatile @Nullable NodeBroker broker;
+    private volatile @Nullable AdminRouter administration;
+
+    /**
+     * Names the cluster if it is new, and creates the security services.
+     *
+     * @param closings receives the close action of each component that is started
+     */
+    ActiveServices(NodeServices node, Closings closings) {
+        this.node = node;
+        this.closings = closings;
+        this.options = node.options();
+        this.config = node.config();
+        this.environment = node.environment();
+        this.files = node.files();
+        this.directory = node.directory();
+        this.memory = node.memory();
+        this.listeners = node.listeners();
+        this.plugins = node.plugins();
+        this.protocols = node.protocols();
+        this.readiness = node.readiness();
+        this.disks = node.disks();
+        this.logs = node.logs();
+        this.topics = node.topics();
+        this.clock = environment.clock();
+        this.scheduler = environment.scheduler();
+        this.random = environment.random();
+        this.metrics = environment.metrics();
+        this.metadata = environment.metadata();
+        String named = metadata.nameCluster(directory.clusterId()).toCompletableFuture().join();
+        this.clusterId = node.cluster() == null ? directory.clusterId() : named;
+        this.security =
+                closings.add(
+                        new BrokerSecurity(
+                                metadata,
+                                scheduler,
+                                clock,
+                                random,
+                                metrics.kernel(),
+                                options.config().anonymous(),
+                                new BackgroundThreads("mortise-login")),
+                        BrokerSecurity::close);
+    }
+
+    /** Starts the components in order. Returns before stored sessions and queues are replayed. */
+    void start() throws IOException, InterruptedException {
+        openSecurity();
+        // Set only now, so that users.yaml is imported even if the heap is nearly full.
+        metadata.limitBy(new MetadataLimits(memory, Runtime.getRuntime().maxMemory()));
+        listeners.limitBy(memory);
+        logs.limitBy(memory);
+        closings.add(
+                new SlowReaders(
+                        listeners,
+                        JvmMemory::directFraction,
+                        JvmMemory.maxDirectBytes(),
+                        scheduler,
+                        metrics.kernel()),
+                SlowReaders::close);
+        openPluginsThatServe();
+    }
+
+    /** Returns the broker as plugins see it, or null until it has been started. */
+    @Nullable NodeBroker broker() {
+        return broker;
+    }
+
+    /** Returns the admin API, or null until it has been started. */
+    @Nullable AdminRouter administration() {
+        return administration;
+    }
+
+    /** Returns the access to the console, or null until it has been started. */
+    @Nullable ConsoleAccess console() {
+        return console;
+    }
+
+    /**
+     * Returns a refusal if a listener must not bind to its configured addresses, otherwise null.
+     */
+    @Nullable Refusal judge(BrokerConfig configured, String listener) {
+        return ListenerGuard.check(
+                options.config(), configured.listener(listener), security.hasUsers());
+    }
+
+    private void openSecurity() throws InterruptedException {
+        boolean anonymous = options.config().anonymous();
+
+        readiness.loginPossible(
+                () -> security.authenticators() > 0 || (anonymous && !security.hasUsers()));
+        var users = new MetadataUsers(metadata);
+        plugins.register(
+                new AuthenticatorActivator(environment, security, users, listeners, anonymous));
+        plugins.start(EnumSet.of(PluginKind.AUTH));
+        importUsers();
+        AdministratorImport.run(options.conf(), metadata, security, random);
+        refuseUnsafeListeners();
+    }
+
+    private void importUsers() {
+        UsersFile file = options.users();
+        if (file == null) {
+            return;
+        }
+        var usersImport = new UsersImport(metadata, security);
+        String administrator = AdministratorImport.name(options.conf());
+        switch (options.config().usersFileMode()) {
+            case ADDITIVE -> usersImport.addAndReport(file, administrator, scheduler::execute);
+            case AUTHORITATIVE -> usersImport.replaceAll(file, administrator);
+        }
+    }
+
+    /** Refuses to start if unauthenticated clients could connect from other machines. */
+    private void refuseUnsafeListeners() {
+        for (String listener : options.config().listeners().keySet()) {
+            Refusal refusal = judge(options.config(), listener);
+            if (refusal != null) {
+                throw refusal.asException();
+            }
+        }
+    }
+
+    private void openPluginsThatServe() throws IOException, InterruptedException {
+        var postings =
+                closings.add(
+                        new Postings(topics, scheduler, files.below("postings"), metrics.kernel()),
+                        Postings::close);
+        var logged =
+                new DeliveryServices(topics, security, clock, scheduler, postings).with(memory);
+        continueOrder(logged.order());
+        var positions = new Positions(logged, new StateCounters(metrics.kernel()));
+        CompletionStage<Void> positionsRead = positions.start();
+        var transactions =
+                new Transactions(positions, metadata::allocateProducerIds, TRANSACTION_NANOS);
+        var heldLimits =
+                new HeldLimits(
+                        options.config().heldMessages().maxPerTopic(),
+                        options.config().heldMessages().maxPerTenant(),
+                        Runtime.getRuntime().maxMemory() / 2);
+        var held =
+                closings.add(
+                        new BrokerHeldMessages(
+                                logged, transactions::producerId, heldLimits, metrics.kernel()),
+                        BrokerHeldMessages::close);
+        DeliveryServices services = logged.with(held);
+        ConnectorRuntime connectors = openConnectors(positions, transactions);
+        var queues =
+                closings.add(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
+        memory.reserveForRecovery(queues::recoveryBytes);
+        CompletionStage<Void> recovered =
+                StampRecovery.run(services, topics.all()).thenCompose(_ -> positionsRead);
+        var ofPlugins = new PluginTransactions(services, positions, transactions);
+        SessionRegistry sessions =
+                openSessions(services, queues, () -> ofPlugins.start(recovered, queues));
+        topics.specifyAutomaticTopicsWith(protocols::exchangeTopic);
+        var readers =
+                new OtherReaders(topics, scheduler, sessions, connectors, protocols, readiness);
+        long checkNanos = TimeUnit.SECONDS.toNanos(options.config().logs().retentionCheckSeconds());
+        closings.add(
+                new AcknowledgedRetention(services, queues, readers, checkNanos),
+                AcknowledgedRetention::close);
+        NodeBroker self =
+                new NodeBroker(
+                        clusterId,
+                        directory.nodeId(),
+                        metadata,
+                        topics,
+                        sessions,
+                        sessions.messages(),
+                        held,
+                        security,
+                        listeners,
+                        new LogDirectories(logs, disks),
+                        TracerActivator.open(environment, plugins),
+                        memory);
+        broker = self;
+        var requests = new PluginRequests(plugins);
+        var access = new ConsoleAccess(files, environment, security, listeners, config);
+        console = access;
+        AdminRouter admin = openAdministration(self, access, connectors, requests);
+        administration = admin;
+        MessageBrowser browser = closings.add(new MessageBrowser(services), MessageBrowser::close);
+        MessageRoutes.add(admin, topics, browser, sessions.publisher(), self.tracing());
+        var dependents =
+                new TopicDependents(
+                        queues,
+                        sessions.directory(),
+                        protocols,
+                        scheduler,
+                        readiness::areSessionsReplayed);
+        topics.checkDeletionsWith(dependents::requireNone);
+        TopicRoutes.add(admin, topics, protocols, topic -> dependents.forceDelete(topics, topic));
+        TopicConsumerRoutes.add(admin, topics, queues, sessions.directory(), listeners, protocols);
+        TransactionRoutes.add(admin, topics, node.openTransactions(), clock);
+        DelayedRoutes.add(admin, topics, held.directory());
+        RetainedRoutes.add(admin, sessions.retainedDirectory());
+        ExchangeRoutes.add(admin, protocols);
+        TenantRoutes.add(admin, metadata, protocols);
+        ClientRoutes.add(admin, listeners, sessions.directory());
+        SessionRoutes.add(admin, sessions.directory(), queues);
+        GroupRoutes.add(admin, protocols, topics);
+        QueueRoutes.add(admin, queues, browser, protocols);
+        int loops = options.config().eventLoops();
+        plugins.register(ConnectorActivator.connectors(environment, connectors, options.data()));
+        plugins.register(ConnectorActivator.earlierSinks(environment, connectors));
+        plugins.register(new FormatActivator(connectors));
+        var accessControl =
+                new BrokerAccessControl(
+                        new MetadataUsers(metadata), new AccessRules(metadata), security);
+        var offered =
+                new ProtocolServices(
+                        environment,
+                        self,
+                        queues,
+                        ofPlugins::begin,
+                        accessControl,
+                        admin.audit(),
+                        listeners,
+                        protocols);
+        plugins.register(ProtocolActivator.protocols(offered, loops));
+        plugins.register(ProtocolActivator.admins(offered, admin, access));
+        Set<PluginKind> serving =
+                EnumSet.of(PluginKind.CONNECTOR, PluginKind.PROTOCOL, PluginKind.ADMIN);
+        closings.push(() -> plugins.stopKinds(serving));
+        plugins.start(serving);
+        config.started();
+        openMonitoring(sessions, admin);
+        openControl(admin, requests);
+        closings.push(readiness::stopping);
+        readiness.started();
+    }
+
+    private void openMonitoring(SessionRegistry sessions, AdminRouter admin) {
+        closings.add(new Monitoring(environment), Monitoring::close)
+                .health(readiness, plugins)
+                .disks(logs, disks)
+                .topics(topics, protocols)
+                .statistics(admin)
+                .sys(sessions.sys(), options.config().monitoring(), BrokerLifecycle.version());
+    }
+
+    private ConnectorRuntime openConnectors(Positions positions, Transactions transactions) {
+        return closings.add(
+                new ConnectorRuntime(
+                        metadata,
+                        new ConnectorServices(topics, scheduler, positions, transactions, metrics),
+                        options.secrets(),
+                        plugins::absence),
+                ConnectorRuntime::close);
+    }
+
+    private SessionRegistry openSessions(
+            DeliveryServices services,
+            QueueRegistry queues,
+            Supplier<CompletionStage<Void>> startQueues)
+            throws IOException {
+        var sessions =
+                closings.add(
+                        new SessionRegistry(
+                                services, queues, random, metrics.kernel(), openStateIndex()),
+                        SessionRegistry::close);
+        startQueues
+                .get()
+                .thenCompose(done -> sessions.start())
+                .whenComplete(
+                        (done, failed) -> {
+                            if (failed == null) {
+                                readiness.sessionsReplayed();
+                            } else {
+                                LOG.error(
+                                        "Failed to recover the stored queues and sessions. The"
+                                                + " broker stays unready and applies no retention;"
+                                                + " correct the cause and restart it",
+                                        failed);
+                                readiness.replayFailed();
+                            }
+                        });
+        return sessions;
+    }
+
+    private AdminRouter openAdministration(
+            NodeBroker self,
+            ConsoleAccess access,
+            ConnectorRuntime connectors,
+            PluginRequests requests)
+            throws IOException {
+        var audit = new RequestAudit(DiskFileLayer.ownerOnly(files.root()), clock);
+        var router =
+                new AdminRouter(
+                        scheduler,
+                        access.logins(),
+                        audit,
+                        security,
+                        readiness::health,
+                        metrics::text);
+        router.mount(requests);
+        var rules = new AccessRules(metadata);
+        var warnings =
+                new UsersFileWarnings(
+                        config::users,
+                        options.config().usersFileMode(),
+                        rules,
+                        options.importsDefinitions());
+        SecurityRoutes.add(router, new MetadataUsers(metadata), rules, security, warnings);
+        ConnectorRoutes.add(router, connectors);
+        ConnectorPluginRoutes.add(router, connectors.catalog());
+        String carrier =
+                node.cluster() != null
+                        ? "cluster"
+                        : options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);
+        ClusterRoutes.add(router, self, metadata, carrier, BrokerLifecycle.version());
+        StorageRoutes.add(router, logs, node.topicNames(), disks::usage);
+        BackupRoutes.add(router, () -> backupSource());
+        return router;
+    }
+
+    private BackupSource backupSource() throws IOException {
+        var about =
+                new BackupOrigin(
+                        clock.wallMillis(),
+                        directory.nodeId(),
+                        clusterId,
+                        BrokerLifecycle.version());
+        return new BackupSource(about, metadata, topics, logs, files.below("plugins"), scheduler);
+    }
+
+    /** Opens the session index, or returns null if sessions stay in memory. */
+    private @Nullable KeyValueSpace openStateIndex() throws IOException {
+        String index = options.stateIndex();
+        try {
+            return index.isEmpty() ? null : logs.openSpace(index, "sessions");
+        } catch (RefusedException refused) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    options.config().stateIndexWhere()
+                            + " is '"
+                            + index
+                            + "': "
+                            + refused.refusal().message()
+                            + ". Install and start the plugin storage-"
+                            + index
+                            + ", or write 'index: memory'");
+        }
+    }
+
+    private void openControl(AdminRouter admin, PluginRequests requests) {
+        try {
+            closings.add(
+                    ControlServer.open(files.root(), admin, requests, scheduler),
+                    ControlServer::close);
+        } catch (IOException failed) {
+            LOG.error(
+                    "Cannot open the control socket {} ({}), so the command line cannot reach this"
+                            + " broker. A shorter path of the data directory may help",
+                    files.root().resolve(ControlServer.FILE),
+                    PlainFailure.text(failed));
+        }
+    }
+
+    /** Makes the append order continue after that of earlier leaders, whose clocks may be ahead. */
+    private void continueOrder(AppendOrder order) {
+        ClusterNode cluster = node.cluster();
+        if (cluster != null) {
+            order.advanceTo(cluster.replicator().trackOrder(order::issued));
+        }
+    }
+}

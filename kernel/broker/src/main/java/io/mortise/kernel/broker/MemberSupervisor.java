@@ -1,0 +1,263 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.cluster.member.Member;
+import io.mortise.kernel.cluster.replication.Replicator;
+import io.mortise.kernel.runtime.DedicatedThreads;
+import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.kernel.runtime.SystemClock;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.runtime.Clock;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a cluster's member: joins the group, activates the node when it is elected, and reopens it
+ * when it has lost leadership or failed. One thread takes all these steps, one after the other.
+ *
+ * <p>A node that has never joined in this process ends with its error, as a single node that cannot
+ * start does. Later failures are retried, because a disk may recover.
+ */
+final class MemberSupervisor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberSupervisor.class);
+    private static final long READY_POLL_MILLIS = 10;
+    private static final long FIRST_DELAY_MILLIS = 500;
+    private static final long MAX_DELAY_MILLIS = 15_000;
+
+    /** A node that was in the group for this long is reopened without delay. */
+    private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private sealed interface Event {}
+
+    private record Founded(List<Member> members) implements Event {}
+
+    private record Refused(Throwable cause) implements Event {}
+
+    private record Elected(long term) implements Event {}
+
+    private record Ended(String why) implements Event {}
+
+    private record Stop() implements Event {}
+
+    /** The events of one opening. Those that arrive after it has been closed are never read. */
+    private static final class Events implements Replicator.Listener {
+        final BlockingQueue<Event> queue = new LinkedBlockingQueue<>();
+
+        @Override
+        public void elected(long term) {
+            queue.add(new Elected(term));
+        }
+
+        @Override
+        public void ended(String why) {
+            queue.add(new Ended(why));
+        }
+    }
+
+    private final BrokerOptions options;
+    private final int nodeId;
+    private final Clock clock = new SystemClock();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    private volatile Events events = new Events();
+    private volatile BrokerLifecycle current;
+    private volatile boolean stopping;
+
+    // Used only by the supervising thread.
+    private boolean hasJoined;
+    private long delayMillis;
+
+    /** Opens the node and its peer link. Does not wait for the other nodes. */
+    MemberSupervisor(BrokerOptions options) throws IOException, InterruptedException {
+        this.options = options;
+        this.nodeId = options.config().nodeId();
+        this.current = open();
+        LOG.warn("The cluster is a preview: a later version of Mortise may not open its data");
+        DedicatedThreads.start("mortise-cluster", this::run);
+    }
+
+    /** Returns the node as it was opened last, which may be closed by now. */
+    BrokerLifecycle current() {
+        return current;
+    }
+
+    /** Returns a stage that completes after {@link #close}, or fails if the node cannot run. */
+    CompletionStage<Void> terminated() {
+        return terminated;
+    }
+
+    private BrokerLifecycle open() throws IOException, InterruptedException {
+        var fresh = new Events();
+        events = fresh;
+        var opened = new BrokerLifecycle(options, fresh);
+        try {
+            opened.connect()
+                    .whenComplete(
+                            (members, failure) ->
+                                    fresh.queue.add(
+                                            failure == null
+                                                    ? new Founded(members)
+                                                    : new Refused(failure)));
+            return opened;
+        } catch (IOException | RuntimeException failed) {
+            opened.close();
+            throw failed;
+        }
+    }
+
+    private void run() {
+        try {
+            while (supervise() && reopen()) {
+                LOG.info("Node {} is open again and rejoins its cluster", nodeId);
+            }
+            terminated.complete(null);
+        } catch (InterruptedException | RuntimeException | Error failed) {
+            current.close();
+            terminated.completeExceptionally(failed);
+        }
+    }
+
+    /**
+     * Runs the current opening until it is closed.
+     *
+     * @return true if the node must be reopened
+     * @throws RefusedException if it cannot run without an operator
+     */
+    private boolean supervise() throws InterruptedException {
+        long openedNanos = clock.nanoTime();
+        String why = null;
+        while (why == null && !stopping) {
+            why =
+                    switch (events.queue.take()) {
+                        case Founded it -> join(it.members());
+                        case Refused it -> throw refusal(it.cause());
+                        case Elected it -> activate(it.term());
+                        case Ended it -> it.why();
+                        case Stop _ -> null;
+                    };
+        }
+        if (why == null) {
+            current.close();
+            return false;
+        }
+        LOG.warn("Node {} leaves its cluster and reopens, because {}", nodeId, why);
+        current.abandon();
+        if (clock.nanoTime() - openedNanos > STABLE_NANOS) {
+            delayMillis = 0;
+        }
+        return true;
+    }
+
+    /** Returns null on success, and otherwise the reason to reopen the node. */
+    private @Nullable String join(List<Member> members) {
+        try {
+            current.join(members);
+            hasJoined = true;
+            LOG.info("Node {} has joined its cluster of {} nodes", nodeId, members.size());
+            return null;
+        } catch (IOException failed) {
+            if (!hasJoined) {
+                throw new RefusedException(
+                        Reason.NOT_READY,
+                        "node "
+                                + nodeId
+                                + " cannot join its cluster: "
+                                + PlainFailure.text(failed));
+            }
+            return PlainFailure.text(failed);
+        }
+    }
+
+    /** Returns null on success, and otherwise the reason to reopen the node. */
+    private @Nullable String activate(long term) throws InterruptedException {
+        long electedNanos = clock.nanoTime();
+        LOG.info("Node {} is elected in term {} and starts serving clients", nodeId, term);
+        try {
+            current.activate();
+        } catch (IOException | RuntimeException failed) {
+            if (unwrap(failed) instanceof RefusedException refused
+                    && refused.refusal().reason() == Reason.INVALID_CONFIG) {
+                throw refused;
+            }
+            LOG.debug("The activation in term {} failed", term, failed);
+            return "it cannot start serving: " + PlainFailure.text(unwrap(failed));
+        }
+        while (!current.isReady()) {
+            if (!events.queue.isEmpty()) {
+                return null;
+            }
+            TimeUnit.MILLISECONDS.sleep(READY_POLL_MILLIS);
+        }
+        delayMillis = 0;
+        LOG.info(
+                "Node {} is active in term {}, and ready after {} ms",
+                nodeId,
+                term,
+                TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - electedNanos));
+        String console = current.console().notice();
+        if (console != null) {
+            LOG.info(console);
+        }
+        return null;
+    }
+
+    /**
+     * Opens the node again, with growing delays while it keeps failing. Returns false at a stop.
+     */
+    private boolean reopen() throws InterruptedException {
+        while (true) {
+            var waiting = new Events();
+            events = waiting;
+            if (stopping || waiting.queue.poll(delayMillis, TimeUnit.MILLISECONDS) != null) {
+                return false;
+            }
+            delayMillis = Math.clamp(2 * delayMillis, FIRST_DELAY_MILLIS, MAX_DELAY_MILLIS);
+            try {
+                current = open();
+                return true;
+            } catch (IOException | RuntimeException failed) {
+                LOG.error(
+                        "Node {} cannot be opened; retrying in {} ms: {}",
+                        nodeId,
+                        delayMillis,
+                        failed instanceof RefusedException
+                                ? failed.getMessage()
+                                : PlainFailure.text(failed));
+            }
+        }
+    }
+
+    private static RefusedException refusal(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        return cause instanceof RefusedException refused
+                ? refused
+                : new RefusedException(Reason.NOT_READY, PlainFailure.text(cause));
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+    }
+
+    /** Stops the node and waits for that. An active node drains and hands its leadership over. */
+    @Override
+    public void close() {
+        stopping = true;
+        events.queue.add(new Stop());
+        terminated.exceptionally(_ -> null).join();
+    }
+}

@@ -1,0 +1,77 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster.group;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * One member's view of the log of a Raft group. The log does not interpret entries. An instance
+ * serves at most one leadership: after {@link Listener#ended}, its owner closes it and opens a new
+ * one.
+ */
+public interface GroupLog extends AutoCloseable {
+    /** The term and index of an entry. */
+    record Position(long term, long index) {
+        /** The position before the first entry. */
+        public static final Position NONE = new Position(0, -1);
+    }
+
+    /** Receives the entries and the events of the group. No method may wait for the group. */
+    interface Listener {
+        /**
+         * Applies a committed entry. Entries arrive in order and one at a time. Indexes have gaps
+         * where the group has stored entries of its own.
+         *
+         * @param entry borrowed for the duration of the call
+         * @return false if the entry must be offered again after a short while
+         */
+        boolean apply(Position position, ByteBuffer entry);
+
+        /** Called when this member is the leader and has applied all entries of earlier terms. */
+        void elected(long term);
+
+        /**
+         * Called when this member has lost the leadership that {@link #elected} reported, or its
+         * log has failed. May be called more than once, and on any thread.
+         */
+        void ended(String why);
+    }
+
+    /**
+     * Joins the group. May block.
+     *
+     * @param applied the last entry that the listener does not need
+     * @throws IOException if the log is damaged or lacks entries that follow {@code applied}
+     */
+    void start(Position applied, Listener listener) throws IOException;
+
+    /**
+     * Proposes an entry. One thread at a time calls this, after {@link Listener#elected}. The entry
+     * may be lost, and a later one may commit without it or in a later term; the leadership then
+     * ends.
+     *
+     * @param entry taken by the log; at most {@link #MAX_ENTRY_BYTES} long
+     */
+    void propose(byte[] entry);
+
+    /** The maximum size of an entry. */
+    int MAX_ENTRY_BYTES = 3 << 20;
+
+    /**
+     * Allows the log to delete the entries up to a checkpoint. It keeps those that another member
+     * may still need.
+     */
+    void purge(Position checkpoint);
+
+    /** Hands the leadership to the most up-to-date member, and blocks until that has an outcome. */
+    void transferLeadership();
+
+    /** Returns this member's view of the group. Thread-safe; does not block. */
+    GroupStatus status();
+
+    /** Leaves the group. The listener is not called after this method has returned. */
+    @Override
+    void close() throws IOException;
+}

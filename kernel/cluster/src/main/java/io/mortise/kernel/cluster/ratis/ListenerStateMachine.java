@@ -1,0 +1,150 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster.ratis;
+
+import io.mortise.kernel.cluster.group.GroupLog;
+import io.mortise.kernel.cluster.group.GroupLog.Position;
+
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Passes Ratis' entries and events to a {@link GroupLog.Listener}. The checkpoint appears to Ratis
+ * as a snapshot without files, so that it applies only the entries after it.
+ */
+final class ListenerStateMachine extends BaseStateMachine {
+    private static final long RETRY_NANOS = 500_000;
+    private static final CompletableFuture<Message> APPLIED =
+            CompletableFuture.completedFuture(Message.EMPTY);
+
+    private record CheckpointInfo(TermIndex last) implements SnapshotInfo {
+        @Override
+        public TermIndex getTermIndex() {
+            return last;
+        }
+
+        @Override
+        public List<FileInfo> getFiles() {
+            return List.of();
+        }
+    }
+
+    private final GroupLog.Listener listener;
+    private final @Nullable CheckpointInfo checkpoint;
+    private volatile boolean detached;
+    private volatile long leaderTerm = -1;
+
+    /** True between the two events that report the leader's first entry, on the applying thread. */
+    private boolean becomingLeader;
+
+    ListenerStateMachine(Position applied, GroupLog.Listener listener) {
+        this.listener = listener;
+        this.checkpoint =
+                applied.index() < 0
+                        ? null
+                        : new CheckpointInfo(TermIndex.valueOf(applied.term(), applied.index()));
+    }
+
+    /** Returns the term that was reported to the listener as won, or -1. */
+    long leaderTerm() {
+        return leaderTerm;
+    }
+
+    /** Stops calling the listener. Ratis applies all committed entries before it closes. */
+    void detach() {
+        detached = true;
+    }
+
+    void end(String why) {
+        if (!detached) {
+            listener.ended(why);
+        }
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage)
+            throws IOException {
+        getLifeCycle()
+                .startAndTransition(
+                        () -> {
+                            super.initialize(server, groupId, storage);
+                            if (checkpoint != null) {
+                                setLastAppliedTermIndex(checkpoint.last());
+                            }
+                        });
+    }
+
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        return checkpoint;
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        var position = new Position(entry.getTerm(), entry.getIndex());
+        ByteBuffer bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+        while (!detached && !listener.apply(position, bytes)) {
+            LockSupport.parkNanos(this, RETRY_NANOS);
+        }
+        updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        return APPLIED;
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        becomingLeader = true;
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        if (becomingLeader && !detached && leaderTerm < 0) {
+            leaderTerm = term;
+            listener.elected(term);
+        }
+        becomingLeader = false;
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        if (leaderTerm >= 0) {
+            end("it lost the leadership of term " + leaderTerm);
+        }
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        end("its Raft log cannot be written: " + cause.getMessage());
+    }
+
+    @Override
+    public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
+            RoleInfoProto role, TermIndex first) {
+        String why =
+                "its Raft log ends before entry "
+                        + first.getIndex()
+                        + ", where the leader's begins, and copying a replica from another node is"
+                        + " not supported yet";
+        end(why);
+        return CompletableFuture.failedFuture(new IOException(why));
+    }
+}

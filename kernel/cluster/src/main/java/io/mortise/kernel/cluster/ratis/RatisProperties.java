@@ -1,0 +1,99 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster.ratis;
+
+import io.mortise.kernel.cluster.member.Member;
+
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Builds the Ratis configuration of a cluster's member. */
+final class RatisProperties {
+    /** The limit of one request to a follower, which must exceed the largest entry. */
+    static final int REQUEST_BYTES = 4 << 20;
+
+    private static final int SEGMENT_BYTES = 8 << 20;
+    private static final int QUEUE_BYTES = 16 << 20;
+
+    private RatisProperties() {}
+
+    static RaftProperties of(Member self, Path directory, int electionTimeoutMillis) {
+        var properties = new RaftProperties();
+        RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
+        transport(properties, self);
+        elections(properties, electionTimeoutMillis);
+        log(properties);
+        appender(properties, electionTimeoutMillis);
+        // Checkpoints take the place of snapshots, and proposals are never retried.
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(1_000));
+        return properties;
+    }
+
+    private static void transport(RaftProperties properties, Member self) {
+        GrpcConfigKeys.Server.setHost(properties, self.host());
+        GrpcConfigKeys.Server.setPort(properties, self.port());
+        GrpcConfigKeys.setMessageSizeMax(properties, bytes(2 * REQUEST_BYTES));
+        GrpcConfigKeys.setFlowControlWindow(properties, bytes(2 * REQUEST_BYTES));
+        GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
+        // Own event loops end with the server, which gRPC's shared ones do not.
+        GrpcConfigKeys.Server.setBossGroupSize(properties, 1);
+        GrpcConfigKeys.Server.setWorkerGroupSize(properties, 1);
+        GrpcConfigKeys.Client.setWorkerGroupSize(properties, 1);
+    }
+
+    private static void elections(RaftProperties properties, int timeoutMillis) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeoutMillis));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2L * timeoutMillis));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(10L * timeoutMillis));
+        // With a lower threshold, a busy follower would skip elections for a late timer.
+        RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(timeoutMillis));
+        // This is also the pause of the JVM after which a leader steps down.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                properties, millis(2L * timeoutMillis));
+    }
+
+    private static void log(RaftProperties properties) {
+        RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
+        RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
+        // Otherwise Ratis writes and forces a further entry for every commit.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, bytes(SEGMENT_BYTES));
+        RaftServerConfigKeys.Log.setPreallocatedSize(
+                properties, bytes(Integer.getInteger("tune.prealloc", 1 << 20)));
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, bytes(3 * SEGMENT_BYTES));
+        RaftServerConfigKeys.Log.setQueueByteLimit(properties, bytes(QUEUE_BYTES));
+        RaftServerConfigKeys.Write.setByteLimit(properties, bytes(2 * QUEUE_BYTES));
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, bytes(REQUEST_BYTES + (64 << 10)));
+        // Ratis purges whole segments, so a larger gap would save no work.
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+    }
+
+    private static void appender(RaftProperties properties, int electionTimeoutMillis) {
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, bytes(REQUEST_BYTES));
+        RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
+                properties,
+                TimeDuration.valueOf(Integer.getInteger("tune.wait", 100), TimeUnit.MICROSECONDS));
+        // A delay above the heartbeat interval would leave a follower without entries (RATIS-2523).
+        RaftServerConfigKeys.Log.Appender.setRetryPolicy(
+                properties, "1ms,10," + electionTimeoutMillis / 10 + "ms," + Integer.MAX_VALUE / 2);
+    }
+
+    private static TimeDuration millis(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+    }
+
+    private static SizeInBytes bytes(int bytes) {
+        return SizeInBytes.valueOf(bytes);
+    }
+}

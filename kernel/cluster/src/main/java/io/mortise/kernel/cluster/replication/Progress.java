@@ -1,0 +1,18 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster.replication;
+
+import io.mortise.kernel.cluster.group.GroupLog.Position;
+
+/**
+ * The point up to which a node has applied the group's log. It is never within a body that spans
+ * entries.
+ *
+ * @param position the last entry that was applied
+ * @param nextSequence the sequence number with which the term of that entry continues
+ * @param orderStamp the highest clock of the append order in any applied entry
+ */
+record Progress(Position position, long nextSequence, long orderStamp) {
+    static final Progress NONE = new Progress(Position.NONE, 0, 0);
+}

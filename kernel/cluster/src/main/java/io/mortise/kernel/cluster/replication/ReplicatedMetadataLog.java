@@ -1,0 +1,70 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster.replication;
+
+import io.mortise.kernel.metadata.MetadataLog;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The metadata log of a cluster's member. Entries travel in the group's log, and each node appends
+ * the committed ones to its local log. A node can therefore open its topics without a majority.
+ */
+final class ReplicatedMetadataLog implements MetadataLog {
+    private final MetadataLog local;
+    private final Function<ByteBuffer, CompletionStage<Void>> proposer;
+
+    /**
+     * Creates the log.
+     *
+     * @param local a log that stores and applies an entry before its {@code propose} returns
+     */
+    ReplicatedMetadataLog(MetadataLog local, Function<ByteBuffer, CompletionStage<Void>> proposer) {
+        this.local = local;
+        this.proposer = proposer;
+    }
+
+    @Override
+    public void start(StateMachine machine) throws IOException {
+        local.start(machine);
+    }
+
+    @Override
+    public CompletionStage<Void> propose(byte[] entry) {
+        return proposer.apply(Operations.metadata(entry))
+                .exceptionallyCompose(
+                        _ ->
+                                CompletableFuture.failedFuture(
+                                        new RefusedException(
+                                                Reason.METADATA_UNAVAILABLE,
+                                                "this node is not the leader of its cluster any"
+                                                        + " more. Try again")));
+    }
+
+    /** Stores and applies a committed entry, or throws. Blocks. */
+    void applyCommitted(byte[] entry) {
+        local.propose(entry).toCompletableFuture().join();
+    }
+
+    @Override
+    public boolean sharesApplyingThread() {
+        return true;
+    }
+
+    @Override
+    public void snapshot() throws IOException {
+        local.snapshot();
+    }
+
+    @Override
+    public void close() throws IOException {
+        local.close();
+    }
+}

@@ -1,0 +1,451 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster.replication;
+
+import io.mortise.kernel.cluster.group.GroupLog;
+import io.mortise.kernel.cluster.group.GroupLog.Position;
+import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataLog;
+import io.mortise.kernel.partition.Replica;
+import io.mortise.kernel.partition.Replicas;
+import io.mortise.kernel.partition.Replicas.Key;
+import io.mortise.kernel.partition.core.Replication;
+import io.mortise.spi.LogId;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Connects a node's metadata and logs to the group's log. Thread-safe.
+ *
+ * <pre>
+ * OPENING --start--&gt; PASSIVE --elected--&gt; ACTIVE
+ * any role --deposed, failed or closed--&gt; ENDED
+ * </pre>
+ *
+ * <p>An instance never continues after it has ended. The node then closes its logs, which discards
+ * their uncommitted batches and all state that was built on them, and creates a new instance that
+ * applies entries from the checkpoint.
+ */
+public final class Replicator implements Replication, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** The part that a node plays in its cluster. */
+    public enum Role {
+        /** The node opens its logs and is not in the group yet. */
+        OPENING,
+        /** The node applies the entries of another node. */
+        PASSIVE,
+        /** The node is the leader. */
+        ACTIVE,
+        /** The node neither proposes nor applies entries, and must be reopened. */
+        ENDED;
+
+        boolean canChangeTo(Role next) {
+            return switch (this) {
+                case OPENING -> next == PASSIVE || next == ENDED;
+                case PASSIVE -> next == ACTIVE || next == ENDED;
+                case ACTIVE -> next == ENDED;
+                case ENDED -> false;
+            };
+        }
+    }
+
+    /** Is notified of role changes, each at most once. Called on any thread, and must not block. */
+    public interface Listener {
+        /** Called when the node must promote its logs and start serving clients. */
+        void elected(long term);
+
+        /** Called when the node must be reopened. Not called for {@link #close}. */
+        void ended(String why);
+    }
+
+    private final ReplicationOptions options;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final Consumer<EntryProposer> threads;
+    private final Listener listener;
+    private final Replicas replicas = new Replicas(this);
+    private final Checkpointer checkpointer;
+
+    /** The checkpoint from which this instance has applied entries. */
+    private final Checkpoint initial;
+
+    private final ReplicatedMetadataLog metadataLog;
+    private final Metadata metadata;
+    private final EntryApplier applier;
+
+    /** Held while a checkpoint is prepared, so that none is written after {@link #close}. */
+    private final ReentrantLock checkpointing = new ReentrantLock();
+
+    private volatile Role role = Role.OPENING;
+    private volatile @Nullable GroupLog group;
+    private volatile @Nullable EntryProposer proposer;
+    private volatile List<Registration> tasks = List.of();
+    private volatile LongSupplier orderStamp = () -> 0;
+    private volatile @Nullable String fullDisk;
+
+    /** When the current entry began to wait for a log, or null if it does not wait. */
+    private volatile @Nullable Long waitingSinceNanos;
+
+    /**
+     * Reads the checkpoint and opens the metadata. May block.
+     *
+     * @param files the folder of the cluster's files
+     * @param local this node's metadata log, not yet started
+     * @param threads starts a dedicated thread that runs the given proposer until it returns
+     */
+    public Replicator(
+            ReplicationOptions options,
+            FileLayer files,
+            MetadataLog local,
+            Clock clock,
+            Scheduler scheduler,
+            RandomGenerator random,
+            Consumer<EntryProposer> threads,
+            Listener listener)
+            throws IOException {
+        this.options = options;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.threads = threads;
+        this.listener = listener;
+        this.checkpointer = new Checkpointer(files, replicas, options, clock);
+        this.initial = checkpointer.written();
+        this.applier = new EntryApplier(replicas, this::applyMetadata, initial.progress());
+        this.metadataLog = new ReplicatedMetadataLog(local, this::submit);
+        this.metadata = Metadata.open(metadataLog, scheduler, random);
+    }
+
+    /** Returns the replicated metadata, which the caller must close after this object. */
+    public Metadata metadata() {
+        return metadata;
+    }
+
+    /** Returns the registry that this node's log host must fill. */
+    public Replicas replicas() {
+        return replicas;
+    }
+
+    /**
+     * Joins the group. Call it when every log has been opened or has failed to open. May block.
+     *
+     * @param log taken by this object, also if the call fails
+     * @throws IOException if this node is not a complete replica, and so must not vote
+     */
+    public void start(GroupLog log) throws IOException {
+        group = log;
+        requireCompleteReplica();
+        if (transitionTo(Role.PASSIVE)) {
+            log.start(initial.progress().position(), new GroupEvents());
+            // Separate tasks, so that a hanging disk does not suspend the timeouts.
+            tasks =
+                    List.of(
+                            scheduler.repeat(this::checkTimeouts, TICK_NANOS),
+                            scheduler.repeat(this::checkpoint, TICK_NANOS));
+        }
+    }
+
+    private void requireCompleteReplica() throws IOException {
+        if (!initial.ranges().isEmpty() && metadata.image().version() == 0) {
+            throw new IOException(
+                    "its metadata is missing, and copying it from another node is not supported"
+                            + " yet");
+        }
+        for (Replica replica : replicas.all()) {
+            String unavailable = replica.unavailable();
+            if (unavailable != null) {
+                throw new IOException(unavailable);
+            }
+        }
+    }
+
+    public Role role() {
+        return role;
+    }
+
+    public GroupStatus status() {
+        GroupLog log = group;
+        return log == null ? GroupStatus.UNKNOWN : log.status();
+    }
+
+    /** Returns the index of the last entry that this node has applied, or -1. */
+    public long appliedIndex() {
+        return applier.progress().position().index();
+    }
+
+    /** Returns the index of the last entry that the checkpoint covers, or -1. */
+    public long checkpointIndex() {
+        return checkpointer.written().progress().position().index();
+    }
+
+    /**
+     * Makes all later entries carry the append order's clock.
+     *
+     * @return the highest clock that an earlier leader has committed; the caller must advance its
+     *     own beyond that before the first append
+     */
+    public long trackOrder(LongSupplier issued) {
+        orderStamp = issued;
+        return applier.progress().orderStamp();
+    }
+
+    /** Sets the message with which clients' records are refused, or null if no disk is full. */
+    public void reportFullDisk(@Nullable String message) {
+        fullDisk = message;
+    }
+
+    /** Returns true unless this node is the leader and has operations that are not committed. */
+    public boolean isIdle() {
+        EntryProposer current = proposer;
+        return role != Role.ACTIVE || current == null || current.isIdle();
+    }
+
+    // Replication.
+
+    @Override
+    public long term() {
+        EntryProposer current = proposer;
+        return role == Role.ACTIVE && current != null ? current.term() : NO_TERM;
+    }
+
+    @Override
+    public Range checkpointed(LogId id) {
+        return initial.range(Key.of(id));
+    }
+
+    @Override
+    public void batchesSequenced() {
+        EntryProposer current = proposer;
+        if (current != null) {
+            current.wake();
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> proposeStart(LogId id, long offset) {
+        return submit(Operations.start(Key.of(id), offset));
+    }
+
+    @Override
+    public void proposeThinning(LogId id, Range range, long[] needed) {
+        submit(Operations.thinning(Key.of(id), range, needed));
+    }
+
+    private CompletionStage<Void> submit(ByteBuffer operation) {
+        EntryProposer current = proposer;
+        return current == null
+                ? CompletableFuture.failedFuture(notLeader())
+                : current.submit(operation);
+    }
+
+    private static RefusedException notLeader() {
+        return new RefusedException(
+                Reason.NOT_LEADER, "this node is not the leader of its cluster");
+    }
+
+    @Override
+    public @Nullable String fullDisk() {
+        return fullDisk;
+    }
+
+    @Override
+    public void failed(String why) {
+        if (end()) {
+            listener.ended(why);
+        }
+    }
+
+    // Roles.
+
+    /** Changes the role. Returns false if the transition is not allowed, because it lost a race. */
+    private synchronized boolean transitionTo(Role next) {
+        if (!role.canChangeTo(next)) {
+            return false;
+        }
+        LOG.debug("The replication changes from {} to {}", role, next);
+        role = next;
+        return true;
+    }
+
+    /** Stops proposing and applying. Returns false if that has happened before. */
+    private boolean end() {
+        if (!transitionTo(Role.ENDED)) {
+            return false;
+        }
+        EntryProposer current = proposer;
+        if (current != null) {
+            // The callers of failed operations must not run under a lock of the group.
+            scheduler.execute(() -> current.stop(notLeader()));
+        }
+        return true;
+    }
+
+    private synchronized @Nullable EntryProposer becomeActive(long term) {
+        GroupLog log = group;
+        if (role != Role.PASSIVE || log == null) {
+            return null;
+        }
+        var created =
+                new EntryProposer(
+                        log,
+                        replicas,
+                        options,
+                        clock,
+                        term,
+                        () -> orderStamp.getAsLong(),
+                        this::failed);
+        proposer = created;
+        transitionTo(Role.ACTIVE);
+        return created;
+    }
+
+    private void applyMetadata(byte[] entry) {
+        metadataLog.applyCommitted(entry);
+        String fault = metadata.fault();
+        if (fault != null) {
+            throw new IllegalStateException(fault);
+        }
+    }
+
+    private final class GroupEvents implements GroupLog.Listener {
+        @Override
+        public boolean apply(Position position, ByteBuffer entry) {
+            EntryProposer own = proposer;
+            if (own != null && position.term() != own.term()) {
+                failed("another node became the leader in term " + position.term());
+            }
+            if (role == Role.ENDED) {
+                return true;
+            }
+            try {
+                return applyEntry(position, entry.slice(), own);
+            } catch (RuntimeException | OutOfMemoryError e) {
+                Throwable cause =
+                        e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
+                LOG.error("Cannot apply entry {} of the cluster's log", position.index(), cause);
+                failed("entry " + position.index() + " cannot be applied: " + cause.getMessage());
+                return true;
+            }
+        }
+
+        private boolean applyEntry(
+                Position position, ByteBuffer entry, @Nullable EntryProposer own) {
+            EntryHeader header = EntryHeader.read(entry);
+            EntryApplier.Outcome outcome = applier.apply(position, header, entry);
+            if (outcome == EntryApplier.Outcome.WAITING) {
+                if (waitingSinceNanos == null) {
+                    waitingSinceNanos = clock.nanoTime();
+                }
+                return false;
+            }
+            waitingSinceNanos = null;
+            if (own != null && outcome == EntryApplier.Outcome.APPLIED) {
+                own.applied(header.sequence());
+            } else if (own != null && header.term() == own.term()) {
+                failed("the group lost an entry of this leader");
+            }
+            return true;
+        }
+
+        @Override
+        public void elected(long term) {
+            EntryProposer created = becomeActive(term);
+            if (created != null) {
+                threads.accept(created);
+                listener.elected(term);
+            }
+        }
+
+        @Override
+        public void ended(String why) {
+            failed(why);
+        }
+    }
+
+    // Timeouts and checkpoints.
+
+    private void checkTimeouts() {
+        EntryProposer own = proposer;
+        if (own != null && own.stalledNanos() > options.commitTimeoutNanos()) {
+            failed("no entry was committed for " + seconds(options.commitTimeoutNanos()) + " s");
+        }
+        Long since = waitingSinceNanos;
+        if (since != null && clock.nanoTime() - since > options.applyTimeoutNanos()) {
+            List<String> causes =
+                    replicas.all().stream()
+                            .map(Replica::unavailable)
+                            .filter(it -> it != null)
+                            .limit(3)
+                            .toList();
+            failed(
+                    "an entry has waited "
+                            + seconds(options.applyTimeoutNanos())
+                            + " s for the local logs: "
+                            + (causes.isEmpty()
+                                    ? "a disk does not complete its writes"
+                                    : String.join("; ", causes)));
+        }
+    }
+
+    private static long seconds(long nanos) {
+        return TimeUnit.NANOSECONDS.toSeconds(nanos);
+    }
+
+    private void checkpoint() {
+        checkpointing.lock();
+        try {
+            GroupLog log = group;
+            if (role != Role.ENDED && log != null) {
+                checkpointer.advance(applier.progress(), applier.appliedBytes());
+                log.purge(checkpointer.written().progress().position());
+            }
+        } catch (IOException e) {
+            failed("its checkpoint cannot be written: " + e.getMessage());
+        } finally {
+            checkpointing.unlock();
+        }
+    }
+
+    /**
+     * Leaves the group. A leader first hands its leadership to another node. Batches that are not
+     * committed by then have an unknown outcome. May block.
+     */
+    @Override
+    public void close() throws IOException {
+        end();
+        tasks.forEach(Registration::close);
+        checkpointing.lock(); // waits for a checkpoint in progress
+        checkpointing.unlock();
+        GroupLog log = group;
+        if (log != null) {
+            try (log) {
+                if (proposer != null) {
+                    log.transferLeadership();
+                }
+            }
+        }
+    }
+}

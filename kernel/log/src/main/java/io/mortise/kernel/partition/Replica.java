@@ -1,0 +1,126 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition;
+
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.Replication.Range;
+import io.mortise.kernel.partition.retention.LogTrimming;
+import io.mortise.kernel.partition.settings.GenerationalTopic;
+import io.mortise.spi.LogId;
+import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.broker.Partition.Visibility;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * This node's copy of a partition, as the cluster's replication uses it. One thread at a time
+ * proposes, and one at a time applies. No method blocks.
+ */
+public final class Replica {
+    private final LogStateMachine log;
+    private final LogTrimming trimming;
+    private final Replicas replicas;
+
+    /** True while this replica is in the queue of {@link Replicas#pollUnproposed}. */
+    private final AtomicBoolean queued = new AtomicBoolean();
+
+    /** The offset after the last proposed record. Used only by the proposing thread. */
+    private long proposedEnd;
+
+    Replica(LogStateMachine log, LogTrimming trimming, Replicas replicas) {
+        this.log = log;
+        this.trimming = trimming;
+        this.replicas = replicas;
+    }
+
+    public LogId id() {
+        return log.info().logId();
+    }
+
+    /** Returns null if the log is open, and otherwise the reason why it is not. */
+    public @Nullable String unavailable() {
+        return log.isOpen() ? null : log.unavailable().message();
+    }
+
+    /** Returns the offsets that are committed and not deleted. */
+    public Range committed() {
+        return new Range(log.logStartOffset(), log.highWatermark());
+    }
+
+    /** Returns the offset below which this node's engine has forced all records. */
+    public long forcedOffset() {
+        return log.durableOffset();
+    }
+
+    /** Called after the leader has sequenced a batch. */
+    void sequenced() {
+        if (!queued.get() && queued.compareAndSet(false, true)) {
+            replicas.enqueue(this);
+        }
+    }
+
+    /**
+     * Returns the next batches to propose, or null if there are none. The first batch is returned
+     * even if it exceeds {@code maxBytes}. The caller must close the result, whose parts are all in
+     * memory. If batches remain, the replica is queued again.
+     */
+    public @Nullable FetchedBatches takeUnproposed(int maxBytes) {
+        queued.set(false);
+        // Batches below the high watermark were proposed by this or an earlier leader.
+        long from = Math.max(proposedEnd, log.highWatermark());
+        if (from >= log.logEndOffset()) {
+            return null;
+        }
+        FetchedBatches batches = log.peekCached(from, maxBytes, Visibility.SEQUENCED);
+        if (batches == null || batches.sizeInBytes() == 0) {
+            return null; // the log has been closed
+        }
+        proposedEnd = batches.nextOffset();
+        if (proposedEnd < log.logEndOffset()) {
+            sequenced();
+        }
+        return batches;
+    }
+
+    /** See {@link LogStateMachine#applyCommitted}. */
+    public boolean applyBatches(ByteBuffer batches) {
+        return !mustChangeEngine() && log.applyCommitted(batches);
+    }
+
+    /**
+     * Returns true while a follower is still on an engine that its topic has left. Batches that
+     * were committed after the change must not be written to that engine, which may be memory.
+     */
+    private boolean mustChangeEngine() {
+        return !replicas.isLeader()
+                && log.info().topic() instanceof GenerationalTopic topic
+                && topic.generation() > log.info().settings().generation();
+    }
+
+    /** Applies a committed start offset. Returns false if the log is not open yet. */
+    public boolean applyStart(long offset) {
+        if (!log.isOpen()) {
+            return false;
+        }
+        trimming.applyStart(offset);
+        return true;
+    }
+
+    /** Applies a committed thinning. Returns false if the log is not open yet. */
+    public boolean applyThinning(Range range, long[] needed) {
+        if (!log.isOpen()) {
+            return false;
+        }
+        trimming.applyThinning(range, needed);
+        return true;
+    }
+
+    @Override
+    public String toString() {
+        return log.toString();
+    }
+}

@@ -1,0 +1,54 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.core;
+
+import io.mortise.spi.LogId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The cluster's services for the logs of one of its members. A replicated log takes batches in the
+ * order sequenced, proposed, committed, written, forced, so its storage engine only ever receives
+ * committed batches. The methods are thread-safe and do not block.
+ */
+public interface Replication {
+    /** The result of {@link #term} on a node that is not the leader. */
+    long NO_TERM = -1;
+
+    /** The offsets of a log, from {@code start} (inclusive) to {@code end} (exclusive). */
+    record Range(long start, long end) {
+        public static final Range EMPTY = new Range(0, 0);
+    }
+
+    /** Returns the term in which this node is the leader, or {@link #NO_TERM}. */
+    long term();
+
+    /** Returns the range of a log in the checkpoint from which this node applies entries. */
+    Range checkpointed(LogId id);
+
+    /** Called when a log has sequenced batches that are waiting to be proposed. */
+    void batchesSequenced();
+
+    /**
+     * Proposes a new start offset for all replicas of a log.
+     *
+     * @return a stage that completes when this node has applied the offset, or fails with a {@link
+     *     io.mortise.spi.RefusedException} if the outcome is unknown
+     */
+    CompletionStage<Void> proposeStart(LogId id, long offset);
+
+    /** Proposes that all replicas keep only those batches of a range that have a needed offset. */
+    void proposeThinning(LogId id, Range range, long[] needed);
+
+    /** Returns the message for clients if a member of the cluster has a full disk, or null. */
+    @Nullable String fullDisk();
+
+    /**
+     * Reports that a log can no longer follow the cluster. The node leaves the group and reopens
+     * all its logs, because a replica is either complete or out of the group.
+     */
+    void failed(String why);
+}

@@ -161,18 +161,21 @@ public final class Sequencer {
      * Places committed batches of another leader at the end of the log. Batches below the end are
      * skipped, because a restart applies entries again that the engine has already stored.
      *
+     * @param comparableFrom the offset from which a skipped batch must have the epoch that the log
+     *     has recorded for it
      * @return the new log end offset, or {@link #NO_ROOM}
      * @throws IllegalStateException if the batches leave a gap or contradict the log
      */
-    long copy(ByteBuffer batches, long logStart, long logEnd, EngineWriter target) {
+    long copy(ByteBuffer batches, long comparableFrom, long logEnd, EngineWriter target) {
         int at = batches.position();
         for (;
                 at < batches.limit() && BatchHeader.lastOffset(batches, at) < logEnd;
                 at += BatchHeader.sizeInBytes(batches, at)) {
             long base = BatchHeader.baseOffset(batches, at);
-            if (base >= logStart && state.epochAt(base) != BatchHeader.leaderEpoch(batches, at)) {
-                throw mismatch(
-                        batches, at, "it has epoch " + state.epochAt(base) + " at that offset");
+            // The epoch is unknown if the state file has a later start offset than the checkpoint.
+            int epoch = base < comparableFrom ? -1 : state.epochAt(base);
+            if (epoch >= 0 && epoch != BatchHeader.leaderEpoch(batches, at)) {
+                throw mismatch(batches, at, "it has epoch " + epoch + " at that offset");
             }
         }
         int bytes = batches.limit() - at;

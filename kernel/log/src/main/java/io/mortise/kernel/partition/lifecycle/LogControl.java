@@ -261,7 +261,9 @@ public final class LogControl {
                 int least = Math.max(epoch, state.epochs().latest() + 1);
                 log.lead(writer, opened, state, context.epochs().reserveAtLeast(least), moves);
             } else {
-                log.follow(writer, opened, state, checkpointedStart(replication, opened), moves);
+                long start = checkpointedStart(replication, opened);
+                log.follow(
+                        writer, opened, state, start, opened.active().log().startOffset(), moves);
             }
             log.replayed(replay.bytes());
         } catch (IOException | RuntimeException e) {

@@ -203,4 +203,26 @@ final class TransactionTest {
         assertThat(log.abortedTransactions(0, 9)).isEmpty();
         assertThat(log.lastStableOffset()).isEqualTo(3);
     }
+
+    @Test
+    void transactionWhoseMarkerWasDeletedStaysClosedAfterACrash() {
+        write(4, 0, 0, "a");
+        write(5, 0, 0, "b");
+        world.settle();
+        assertThat(log.control().snapshotUpTo(2)).isEqualTo(2);
+        end(4, 0, true);
+        world.append(log, Batches.of("c"));
+        write(5, 0, 1, "d");
+        world.settle();
+        log.advanceStart(3, world.loop, refusal -> assertThat(refusal).isNull());
+        world.settle();
+
+        world.crash();
+        log = world.open(0);
+        assertThat(log.logStartOffset()).isEqualTo(3);
+        assertThat(log.lastStableOffset()).isEqualTo(4);
+        end(5, 0, true);
+        world.settle();
+        assertThat(log.lastStableOffset()).isEqualTo(log.highWatermark());
+    }
 }

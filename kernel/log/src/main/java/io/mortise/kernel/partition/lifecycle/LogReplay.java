@@ -64,6 +64,11 @@ final class LogReplay {
         // in a power failure.
         boolean usable = saved != null && saved.offset() <= end;
         PartitionState state = usable ? saved : PartitionState.empty(start);
+        if (state.offset() < start) {
+            // Their markers may be among the deleted records that the replay cannot read. A
+            // transaction that has records left is opened again by the first of them.
+            state.forgetOpenTransactions();
+        }
         replay(state, Math.max(start, Math.min(state.offset(), end)), end);
         state.epochs().advanceStart(start);
         state.transactions().advanceStart(start);

@@ -78,6 +78,12 @@ public record PartitionState(
         }
     }
 
+    /** Removes all open transactions without recording an outcome. */
+    public void forgetOpenTransactions() {
+        producers.each((_, producer) -> producer.open(ProducerState.NONE_OPEN));
+        transactions.forgetOpen();
+    }
+
     /**
      * Serializes a snapshot that is independent of later changes. The caller must hold the
      * partition's lock.

@@ -43,6 +43,10 @@ public final class Transactions {
         }
     }
 
+    void forgetOpen() {
+        open.clear();
+    }
+
     /**
      * Returns the last stable offset. No transaction below it is open or has an uncommitted marker.
      */

@@ -9,7 +9,11 @@ import picocli.CommandLine.Command;
         name = "cluster",
         description = "A cluster of several brokers (preview).",
         mixinStandardHelpOptions = true,
-        subcommands = ClusterKeyCommand.class)
+        subcommands = {
+            ClusterStatusCommand.class,
+            ClusterKeyCommand.class,
+            LocalClusterCommand.class
+        })
 final class ClusterCommands {
     private ClusterCommands() {}
 }

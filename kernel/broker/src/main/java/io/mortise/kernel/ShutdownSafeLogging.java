@@ -16,6 +16,12 @@ import java.util.logging.LogManager;
  * application that embeds a broker supplies its own slf4j provider.
  */
 public final class ShutdownSafeLogging extends LogManager {
+    /**
+     * Ratis warns several times a second while a peer is down, which the cluster reports once. The
+     * default is here, so that it also applies with the logging.properties of an earlier release.
+     */
+    private static final String RATIS_TRANSPORT_LEVEL = "org.apache.ratis.grpc.server.level";
+
     private static volatile boolean ended;
 
     /** Closes the handlers. Called after the last line has been logged. */
@@ -26,7 +32,10 @@ public final class ShutdownSafeLogging extends LogManager {
 
     @Override
     public @Nullable String getProperty(String name) {
-        return LogFormat.setting(name, super.getProperty(name));
+        String configured = super.getProperty(name);
+        return configured == null && name.equals(RATIS_TRANSPORT_LEVEL)
+                ? "SEVERE"
+                : LogFormat.setting(name, configured);
     }
 
     @Override

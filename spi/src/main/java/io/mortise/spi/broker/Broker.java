@@ -62,8 +62,17 @@ public interface Broker {
     /** Returns this node. Its {@link Node#id} is never negative. */
     Node self();
 
-    /** Returns all nodes that serve clients, ordered by id. */
+    /**
+     * Returns all nodes at which clients may find the broker, ordered by id. In a cluster, the
+     * other nodes accept connections only after a failover.
+     */
     List<Node> nodes();
+
+    /** Returns the nodes that store the partitions. Does not block. */
+    default ReplicaSet replicas() {
+        List<Integer> self = List.of(self().id());
+        return new ReplicaSet(self, self); // default for a single node
+    }
 
     /**
      * Returns the protocol of one of this node's {@linkplain Endpoint#listener listeners}. This is
@@ -99,6 +108,19 @@ public interface Broker {
     record Node(int id, List<Endpoint> endpoints) {
         public Node {
             endpoints = List.copyOf(endpoints);
+        }
+    }
+
+    /**
+     * The nodes that each store a replica of every partition.
+     *
+     * @param all the ids of these nodes, in ascending order
+     * @param inSync the ids of those that are reachable and have recently caught up with the leader
+     */
+    record ReplicaSet(List<Integer> all, List<Integer> inSync) {
+        public ReplicaSet {
+            all = List.copyOf(all);
+            inSync = List.copyOf(inSync);
         }
     }
 

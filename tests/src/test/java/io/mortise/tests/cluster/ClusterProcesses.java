@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -156,6 +157,27 @@ public final class ClusterProcesses implements AutoCloseable {
                     return ready.size() == 1;
                 });
         return ready.getFirst();
+    }
+
+    /** Waits until all nodes have caught up with an active one, and returns its id. */
+    public int awaitInSync() throws InterruptedException {
+        var active = new AtomicInteger();
+        await(
+                "all nodes in sync",
+                () -> {
+                    active.set(awaitActive());
+                    try {
+                        return node(active.get())
+                                        .command("cluster", "status")
+                                        .lines()
+                                        .filter(it -> it.contains(" yes "))
+                                        .count()
+                                == size();
+                    } catch (IOException deposedMeanwhile) {
+                        return false;
+                    }
+                });
+        return active.get();
     }
 
     /**

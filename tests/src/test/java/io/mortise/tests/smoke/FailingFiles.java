@@ -11,10 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Real files on a disk that fails while a switch is on: opening, writing, forcing. */
-final class FailingFiles extends ForwardingFileLayer {
+public final class FailingFiles extends ForwardingFileLayer {
     private final AtomicBoolean failing;
 
-    FailingFiles(FileLayer files, AtomicBoolean failing) {
+    public FailingFiles(FileLayer files, AtomicBoolean failing) {
         super(files);
         this.failing = failing;
     }

@@ -299,7 +299,8 @@ final class ActiveServices {
                         listeners,
                         new LogDirectories(logs, disks),
                         TracerActivator.open(environment, plugins),
-                        memory);
+                        memory,
+                        node.cluster());
         broker = self;
         var requests = new PluginRequests(plugins);
         var access = new ConsoleAccess(files, environment, security, listeners, config);
@@ -435,7 +436,8 @@ final class ActiveServices {
                 node.cluster() != null
                         ? "cluster"
                         : options.config().metadata().carrier().name().toLowerCase(Locale.ROOT);
-        ClusterRoutes.add(router, self, metadata, carrier, BrokerLifecycle.version());
+        ClusterRoutes.add(
+                router, self, metadata, carrier, BrokerLifecycle.version(), node.cluster());
         StorageRoutes.add(router, logs, node.topicNames(), disks::usage);
         BackupRoutes.add(router, () -> backupSource());
         return router;
@@ -471,6 +473,11 @@ final class ActiveServices {
     }
 
     private void openControl(AdminRouter admin, PluginRequests requests) {
+        ControlServer passive = node.passiveControl();
+        if (passive != null) {
+            closings.push(passive.route(admin, requests));
+            return;
+        }
         try {
             closings.add(
                     ControlServer.open(files.root(), admin, requests, scheduler),

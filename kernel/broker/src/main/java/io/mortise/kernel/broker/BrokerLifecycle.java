@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.NodeDescription;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.replication.Replicator;
+import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
@@ -28,7 +31,7 @@ import io.mortise.kernel.plugin.SystemExports;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
-import io.mortise.kernel.runtime.SystemClock;
+import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.topic.BrokerTopic;
@@ -40,6 +43,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.admin.Administration;
+import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -72,7 +76,7 @@ final class BrokerLifecycle implements AutoCloseable {
     private final BrokerOptions options;
     private final CurrentConfig config;
     private final Closings closings = new Closings();
-    private final Clock clock = new SystemClock();
+    private final Clock clock;
     private final RandomGenerator random = SystemRandom.secure();
     private final RunningProtocols protocols = new RunningProtocols();
     private final VirtualThreadScheduler scheduler;
@@ -113,6 +117,7 @@ final class BrokerLifecycle implements AutoCloseable {
     BrokerLifecycle(BrokerOptions options, Replicator.@Nullable Listener roles)
             throws IOException, InterruptedException {
         this.options = options;
+        this.clock = options.clock();
         this.config = new CurrentConfig(options);
         options.checkUsersFile();
         ClusterKey key = options.clusterKey();
@@ -154,7 +159,8 @@ final class BrokerLifecycle implements AutoCloseable {
                             opened,
                             this::topicName,
                             openAlarms().transactions(),
-                            cluster);
+                            cluster,
+                            cluster == null ? null : openPassiveControl(cluster));
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {
             close();
             throw failed;
@@ -171,8 +177,26 @@ final class BrokerLifecycle implements AutoCloseable {
                 node.topics().all().stream()
                         .map(BrokerTopic::opened)
                         .toArray(CompletableFuture<?>[]::new);
-        return member().connect(logs.logs(), version())
+        return member().connect(logs.logs(), describe())
                 .thenCombine(CompletableFuture.allOf(opening), (members, _) -> members);
+    }
+
+    private NodeDescription describe() {
+        List<Endpoint> endpoints =
+                new ConfiguredListeners(options, options.config()).plannedEndpoints();
+        return new NodeDescription(version(), endpoints, options.sharedSettings());
+    }
+
+    /** Opens the control socket, so that the status is available without an active node. */
+    private @Nullable ControlServer openPassiveControl(ClusterNode member) {
+        try {
+            var passive = ClusterRoutes.whilePassive(directory.nodeId(), member);
+            return closings.add(
+                    ControlServer.open(files.root(), passive, scheduler), ControlServer::close);
+        } catch (IOException failed) {
+            LOG.warn("Cannot open the control socket: {}", PlainFailure.text(failed));
+            return null;
+        }
     }
 
     /** See {@link ClusterNode#join}. */

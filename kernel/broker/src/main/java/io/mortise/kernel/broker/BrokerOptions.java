@@ -19,14 +19,18 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.Heap;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -45,6 +49,7 @@ import java.util.function.Predicate;
  * @param ports ports by listener name, which override the configuration
  * @param aroundLogs wraps the file layer of each log directory
  * @param heap the heap whose live data limits new state
+ * @param clock the source of time
  */
 record BrokerOptions(
         Path data,
@@ -58,7 +63,8 @@ record BrokerOptions(
         boolean ephemeral,
         Map<String, Integer> ports,
         BiFunction<Path, FileLayer, FileLayer> aroundLogs,
-        Heap heap) {
+        Heap heap,
+        Clock clock) {
     BrokerOptions {
         ports = Map.copyOf(ports);
     }
@@ -87,6 +93,30 @@ record BrokerOptions(
         ClusterConfig cluster = config.cluster();
         String name = cluster == null ? null : cluster.key();
         return name == null ? null : ClusterKey.load(confDirectory().resolve(name));
+    }
+
+    /**
+     * Returns digests of the settings that must be equal on all members of a cluster. They cover no
+     * secrets, because peers on loopback may run without a key.
+     */
+    Map<String, String> sharedSettings() {
+        List<String> access = new ArrayList<>();
+        if (users != null) {
+            users.users().forEach(user -> access.add(user.tenant() + "/" + user.name()));
+            users.rules().forEach(rule -> access.add(rule.id()));
+        }
+        return Map.of(
+                "topics.defaults",
+                        digest(
+                                new TreeMap<>(config.topics().defaults())
+                                        + " "
+                                        + config.topics().partitions()),
+                "the users or rules of users.yaml", digest(new TreeSet<>(access).toString()),
+                "the section security", digest(config.anonymous() + " " + config.usersFileMode()));
+    }
+
+    private static String digest(String text) {
+        return Integer.toHexString(text.hashCode());
     }
 
     private Path confDirectory() {

@@ -14,6 +14,7 @@ import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.listener.PortSharing;
 import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Broker.Endpoint;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /**
  * Converts the listeners of a configuration to socket settings.
@@ -30,8 +32,8 @@ import java.util.Objects;
  */
 record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
     /**
-     * The default ports of the shipped plugins, for {@link #check}. A plugin reports its own
-     * default only when it is started.
+     * The default ports of the shipped plugins, for {@link #check} and {@link #plannedEndpoints}. A
+     * plugin reports its own default only when it is started.
      */
     private static final Map<String, Integer> USUAL_PORTS =
             Map.of(
@@ -88,6 +90,21 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
             earlier.forEach(owner -> checkSharing(listener, owner));
             earlier.add(listener);
         }
+    }
+
+    /**
+     * Returns the addresses that this node will advertise when it serves clients, ordered by
+     * listener name. A listener is omitted if its port is not known before it opens. May block.
+     */
+    List<Endpoint> plannedEndpoints() {
+        var names = new TreeSet<>(USUAL_PORTS.keySet());
+        names.addAll(configured.listeners().keySet());
+        return names.stream()
+                .map(configured::listener)
+                .filter(it -> number(it) != 0)
+                .map(it -> Listeners.plannedEndpoint(it.name(), settings(it), number(it)))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private void checkSharing(ListenerConfig listener, ListenerConfig owner) {

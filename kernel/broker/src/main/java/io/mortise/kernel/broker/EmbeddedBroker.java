@@ -11,9 +11,11 @@ import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PresentPlugins;
 import io.mortise.kernel.runtime.Heap;
+import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
 
 import org.jspecify.annotations.Nullable;
@@ -170,6 +172,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         private Predicate<String> classPathPlugins = id -> true;
         private boolean ephemeral = true;
         private Heap heap = Heap.UNLIMITED;
+        private Clock clock = new SystemClock();
         private BiFunction<Path, FileLayer, FileLayer> aroundLogs = (_, files) -> files;
 
         private Builder(Path data) {
@@ -263,6 +266,15 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
 
         /**
+         * Replaces the system's clock, so that tests can give the nodes of a cluster different
+         * times.
+         */
+        public Builder clock(Clock replacement) {
+            clock = replacement;
+            return this;
+        }
+
+        /**
          * Refuses new state while this heap is nearly full. By default an embedded broker does not,
          * because the heap also holds the application's data. A broker that owns its JVM passes
          * {@code JvmMemory.HEAP}.
@@ -337,7 +349,8 @@ public final class EmbeddedBroker implements AutoCloseable {
                         ephemeral,
                         ports,
                         aroundLogs,
-                        heap);
+                        heap,
+                        clock);
             } catch (ConfigException bug) {
                 throw new IllegalStateException("the defaults are not valid", bug);
             }

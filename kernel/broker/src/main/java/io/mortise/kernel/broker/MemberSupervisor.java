@@ -7,7 +7,6 @@ import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.PlainFailure;
-import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.Clock;
@@ -70,7 +69,7 @@ final class MemberSupervisor implements AutoCloseable {
 
     private final BrokerOptions options;
     private final int nodeId;
-    private final Clock clock = new SystemClock();
+    private final Clock clock;
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private volatile Events events = new Events();
     private volatile BrokerLifecycle current;
@@ -83,6 +82,7 @@ final class MemberSupervisor implements AutoCloseable {
     /** Opens the node and its peer link. Does not wait for the other nodes. */
     MemberSupervisor(BrokerOptions options) throws IOException, InterruptedException {
         this.options = options;
+        this.clock = options.clock();
         this.nodeId = options.config().nodeId();
         this.current = open();
         LOG.warn("The cluster is a preview: a later version of Mortise may not open its data");

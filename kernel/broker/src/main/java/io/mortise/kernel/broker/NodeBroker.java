@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.spi.broker.Broker;
@@ -14,10 +15,14 @@ import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Security;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
-/** The {@link Broker} that plugins see: a cluster of one node. */
+/** The {@link Broker} that plugins see. */
 final class NodeBroker implements Broker {
     private final String clusterId;
     private final int nodeId;
@@ -32,9 +37,11 @@ final class NodeBroker implements Broker {
     private final LogDirectories directories;
     private final Tracing tracing;
     private final MemoryBudget memory;
+    private final @Nullable ClusterNode cluster;
+    private final ReplicaSet single;
 
     /** Cached, and replaced when the listeners' endpoints change. */
-    private volatile List<Node> nodes;
+    private volatile Node self;
 
     NodeBroker(
             String clusterId,
@@ -48,7 +55,8 @@ final class NodeBroker implements Broker {
             Listeners listeners,
             LogDirectories directories,
             Tracing tracing,
-            MemoryBudget memory) {
+            MemoryBudget memory,
+            @Nullable ClusterNode cluster) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
         this.metadata = metadata;
@@ -62,7 +70,9 @@ final class NodeBroker implements Broker {
         this.directories = directories;
         this.tracing = tracing;
         this.memory = memory;
-        this.nodes = List.of(new Node(nodeId, List.of()));
+        this.cluster = cluster;
+        this.single = new ReplicaSet(List.of(nodeId), List.of(nodeId));
+        this.self = new Node(nodeId, List.of());
         producerIds.refillReserve();
     }
 
@@ -108,18 +118,28 @@ final class NodeBroker implements Broker {
 
     @Override
     public Node self() {
-        return nodes().getFirst();
+        Node known = self;
+        List<Endpoint> now = listeners.endpoints();
+        if (!known.endpoints().equals(now)) {
+            known = new Node(nodeId, now);
+            self = known;
+        }
+        return known;
     }
 
     @Override
     public List<Node> nodes() {
-        List<Node> known = nodes;
-        List<Endpoint> now = listeners.endpoints();
-        if (!known.getFirst().endpoints().equals(now)) {
-            known = List.of(new Node(nodeId, now));
-            nodes = known;
+        if (cluster == null) {
+            return List.of(self());
         }
-        return known;
+        return Stream.concat(Stream.of(self()), cluster.otherNodes().stream())
+                .sorted(Comparator.comparingInt(Node::id))
+                .toList();
+    }
+
+    @Override
+    public ReplicaSet replicas() {
+        return cluster == null ? single : cluster.replicas();
     }
 
     @Override
@@ -129,7 +149,7 @@ final class NodeBroker implements Broker {
 
     @Override
     public MetadataQuorum metadataQuorum() {
-        return metadata.quorum(nodeId);
+        return cluster == null ? metadata.quorum(nodeId) : cluster.quorum();
     }
 
     @Override

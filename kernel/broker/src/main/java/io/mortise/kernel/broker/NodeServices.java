@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.partition.LogHost;
@@ -24,6 +25,7 @@ import java.util.function.Function;
  *
  * @param topicNames resolves topic ids for messages
  * @param cluster this node's membership, or null on a single node
+ * @param passiveControl the control socket of a member, or null if it is not open
  */
 record NodeServices(
         BrokerOptions options,
@@ -41,4 +43,5 @@ record NodeServices(
         BrokerTopics topics,
         Function<TopicId, String> topicNames,
         OpenTransactions openTransactions,
-        @Nullable ClusterNode cluster) {}
+        @Nullable ClusterNode cluster,
+        @Nullable ControlServer passiveControl) {}

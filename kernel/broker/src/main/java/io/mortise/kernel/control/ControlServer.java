@@ -6,6 +6,7 @@ import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.plugin.StreamingJson;
 import io.mortise.kernel.runtime.OwnerOnlySocket;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Registration;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.admin.Administration.Request;
@@ -28,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 
 /**
  * Serves {@link Administration} as HTTP/1.1 on {@code data/control.sock}, one request per
@@ -45,36 +47,59 @@ public final class ControlServer implements AutoCloseable {
     private static final int MAX_AT_ONCE = 32;
 
     private final OwnerOnlySocket socket;
-    private final AdminRouter administration;
-    private final PluginRequests plugins;
+
     private final Scheduler scheduler;
     private final Semaphore slots = new Semaphore(MAX_AT_ONCE);
+    private volatile Responder responder;
     private volatile boolean closed;
 
-    private ControlServer(
-            OwnerOnlySocket socket,
-            AdminRouter administration,
-            PluginRequests plugins,
-            Scheduler scheduler) {
+    /** Reads the body of a request and returns the response. */
+    private interface Responder {
+        Response respond(HttpHead head, InputStream in) throws IOException;
+    }
+
+    private ControlServer(OwnerOnlySocket socket, Responder responder, Scheduler scheduler) {
         this.socket = socket;
-        this.administration = administration;
-        this.plugins = plugins;
+        this.responder = responder;
         this.scheduler = scheduler;
     }
 
     /**
-     * Opens the socket and starts serving.
+     * Opens the socket.
+     *
+     * @param passive answers the requests until {@link #route} is called
+     */
+    public static ControlServer open(
+            Path data, Function<Request, Response> passive, Scheduler scheduler)
+            throws IOException {
+        return listen(data, (head, in) -> respondPassively(passive, head, in), scheduler);
+    }
+
+    /** Opens the socket and routes its requests to the admin API; see {@link #route}. */
+    public static ControlServer open(
+            Path data, AdminRouter administration, PluginRequests plugins, Scheduler scheduler)
+            throws IOException {
+        return listen(data, (head, in) -> respond(administration, plugins, head, in), scheduler);
+    }
+
+    private static ControlServer listen(Path data, Responder responder, Scheduler scheduler)
+            throws IOException {
+        var server =
+                new ControlServer(OwnerOnlySocket.open(data.resolve(FILE)), responder, scheduler);
+        scheduler.execute(server::accept);
+        return server;
+    }
+
+    /**
+     * Routes requests to the admin API until the returned registration is closed.
      *
      * @param plugins receives uploaded bundles as streams, because the router accepts only complete
      *     bodies
      */
-    public static ControlServer open(
-            Path data, AdminRouter administration, PluginRequests plugins, Scheduler scheduler)
-            throws IOException {
-        OwnerOnlySocket socket = OwnerOnlySocket.open(data.resolve(FILE));
-        var server = new ControlServer(socket, administration, plugins, scheduler);
-        scheduler.execute(server::accept);
-        return server;
+    public Registration route(AdminRouter administration, PluginRequests plugins) {
+        Responder before = responder;
+        responder = (head, in) -> respond(administration, plugins, head, in);
+        return () -> responder = before;
     }
 
     @Override
@@ -125,6 +150,19 @@ public final class ControlServer implements AutoCloseable {
         if (head == null) {
             throw new EOFException("no request");
         }
+        return responder.respond(head, in);
+    }
+
+    private static Response respondPassively(
+            Function<Request, Response> passive, HttpHead head, InputStream in) throws IOException {
+        in.skipNBytes(head.contentLength()); // the client reads only after it has sent the body
+        return passive.apply(
+                new Request(head.method(), head.path(), head.query(), null, new byte[0]));
+    }
+
+    private static Response respond(
+            AdminRouter administration, PluginRequests plugins, HttpHead head, InputStream in)
+            throws IOException {
         if (plugins.streams(head.method(), head.path())) {
             try (InputStream body = new BodyStream(in, head.contentLength())) {
                 Response answer =

@@ -1581,6 +1581,28 @@ paths:
                   users: {type: integer}
                   rules: {type: integer}
                   connectors: {type: integer}
+                  replication:
+                    description: Only on a member of a cluster.
+                    type: object
+                    required: [active, term, firstIndex, checkpointIndex, members, warnings]
+                    properties:
+                      active: {type: integer, description: 'The id of the active node, or -1.'}
+                      term: {type: integer, format: int64}
+                      firstIndex: {type: integer, format: int64, description: The oldest entry in this node's Raft log.}
+                      checkpointIndex: {type: integer, format: int64}
+                      members:
+                        type: array
+                        items:
+                          type: object
+                          required: [id, address, role, commitIndex, inSync]
+                          properties:
+                            id: {type: integer}
+                            address: {type: string}
+                            role: {type: string, enum: [active, passive, opening, unreachable]}
+                            version: {type: [string, 'null']}
+                            commitIndex: {type: integer, format: int64}
+                            inSync: {type: boolean}
+                      warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Refused'}
 
   /tenants:

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.kernel.config.BrokerConfigReader;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.kernel.runtime.Heap;
+import io.mortise.kernel.runtime.SystemClock;
 
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,8 @@ class BrokerOptionsTest {
                         true,
                         Map.of(),
                         (_, files) -> files,
-                        Heap.UNLIMITED)
+                        Heap.UNLIMITED,
+                        new SystemClock())
                 .partitions();
     }
 

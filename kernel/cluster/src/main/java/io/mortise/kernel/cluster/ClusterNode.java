@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.cluster;
 
-import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.ClusterStatus.NodeStatus;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.Members;
 import io.mortise.kernel.cluster.member.NodeReport;
@@ -12,14 +12,18 @@ import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.ratis.RatisGroupLog;
 import io.mortise.kernel.cluster.replication.ReplicationOptions;
 import io.mortise.kernel.cluster.replication.Replicator;
+import io.mortise.kernel.cluster.replication.Replicator.Role;
 import io.mortise.kernel.config.ClusterConfig;
+import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.partition.core.DiskGuard;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker.Node;
+import io.mortise.spi.broker.Broker.ReplicaSet;
+import io.mortise.spi.broker.MetadataQuorum;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 
@@ -28,6 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,12 +64,13 @@ public final class ClusterNode implements AutoCloseable {
     private final Scheduler scheduler;
     private final RandomGenerator random;
     private final Replicator replicator;
+    private final NodeRegistry registry;
+    private final ClusterView view;
+    private volatile ClusterStatus status;
+    private volatile ReplicaSet replicas;
     private volatile @Nullable Members members;
     private @Nullable Registration watching;
     private boolean closed;
-
-    /** The leader that was logged last. Used only by the watching task. */
-    private int loggedLeader = -1;
 
     /**
      * Reads this node's checkpoint and metadata. May block.
@@ -101,6 +107,11 @@ public final class ClusterNode implements AutoCloseable {
                         random,
                         proposer -> DedicatedThreads.start("mortise-proposer", proposer),
                         listener);
+        this.registry = new NodeRegistry(replicator.metadata());
+        this.view = new ClusterView(config.peers(), nodeId);
+        this.status = new ClusterStatus(-1, 0, 0, -1, List.of(), List.of());
+        this.replicas =
+                new ReplicaSet(config.peers().stream().map(Peer::id).toList(), List.of(nodeId));
     }
 
     public Replicator replicator() {
@@ -112,8 +123,44 @@ public final class ClusterNode implements AutoCloseable {
         return config.peers().size();
     }
 
-    /** Returns the state of the other nodes. */
-    public List<PeerStatus> peers() {
+    /** Returns this node's view of the cluster, which is at most a fraction of a second old. */
+    public ClusterStatus status() {
+        return status;
+    }
+
+    /** Returns the nodes that store the partitions, as the active node sees them. */
+    public ReplicaSet replicas() {
+        return replicas;
+    }
+
+    /** Returns the other nodes whose client addresses are known, whether or not they run. */
+    public List<Node> otherNodes() {
+        List<Node> nodes = new ArrayList<>();
+        for (Peer peer : config.peers()) {
+            NodeRegistry.Entry entry = registry.find(peer.id());
+            if (peer.id() != nodeId && entry != null) {
+                nodes.add(new Node(peer.id(), entry.endpoints()));
+            }
+        }
+        return nodes;
+    }
+
+    /** Returns the Raft group as the quorum that stores the metadata. */
+    public MetadataQuorum quorum() {
+        ClusterStatus now = status;
+        return new MetadataQuorum(
+                now.active(),
+                now.term(),
+                now.members().stream()
+                        .map(
+                                it ->
+                                        new MetadataQuorum.Voter(
+                                                it.id(),
+                                                it.commitIndex() < 0 ? -1 : it.commitIndex() + 1))
+                        .toList());
+    }
+
+    private List<PeerStatus> peers() {
         Members connected = members;
         return connected == null ? List.of() : connected.peers();
     }
@@ -123,19 +170,21 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @return a stage that completes with the members once the cluster has been founded
      */
-    public CompletionStage<List<Member>> connect(LogHost logs, String version) throws IOException {
+    public CompletionStage<List<Member>> connect(LogHost logs, NodeDescription self)
+            throws IOException {
         Members opened =
                 Members.open(
                         config,
                         nodeId,
                         key,
                         files,
-                        () -> report(logs, version),
+                        () -> report(logs, self),
                         scheduler,
                         clock,
                         random);
         members = opened;
-        watching = scheduler.repeat(() -> watch(logs), WATCH_NANOS);
+        watch(logs, self);
+        watching = scheduler.repeat(() -> watch(logs, self), WATCH_NANOS);
         return opened.founded();
     }
 
@@ -150,16 +199,17 @@ public final class ClusterNode implements AutoCloseable {
                         files, founded, nodeId, key, config.electionTimeoutMillis(), scheduler));
     }
 
-    private NodeReport report(LogHost logs, String version) {
+    private NodeReport report(LogHost logs, NodeDescription self) {
+        Role role = replicator.role();
         return new NodeReport(
-                version,
-                replicator.role().name().toLowerCase(Locale.ROOT),
+                self.version(),
+                (role == Role.ENDED ? Role.OPENING : role).name().toLowerCase(Locale.ROOT),
                 replicator.status().term(),
                 replicator.appliedIndex(),
                 logs.fullDisks().stream().findFirst().orElse(null),
                 logs.engines().keySet(),
-                List.of(),
-                Map.of());
+                self.endpoints(),
+                self.settings());
     }
 
     /**
@@ -178,31 +228,50 @@ public final class ClusterNode implements AutoCloseable {
         return shared;
     }
 
-    private void watch(LogHost logs) {
-        replicator.reportFullDisk(fullDisk(logs));
-        GroupStatus status = replicator.status();
-        if (status.leader() != loggedLeader && status.leader() >= 0 && status.leader() != nodeId) {
+    private void watch(LogHost logs, NodeDescription self) {
+        NodeReport own = report(logs, self);
+        List<PeerStatus> peers = peers();
+        replicator.reportFullDisk(ClusterView.fullDisk(own, peers));
+        ClusterStatus before = status;
+        ClusterStatus now =
+                view.update(
+                        replicator.status(),
+                        replicator.checkpointIndex(),
+                        own,
+                        peers,
+                        clock.nanoTime());
+        status = now;
+        replicas =
+                new ReplicaSet(
+                        replicas.all(),
+                        now.members().stream()
+                                .filter(it -> it.inSync() || it.id() == nodeId)
+                                .map(NodeStatus::id)
+                                .toList());
+        if (now.active() != before.active() && now.active() >= 0 && now.active() != nodeId) {
             LOG.info(
                     "Node {} is passive; node {} is active in term {}",
                     nodeId,
-                    status.leader(),
-                    status.term());
+                    now.active(),
+                    now.term());
         }
-        loggedLeader = status.leader();
+        now.warnings().stream()
+                .filter(
+                        it ->
+                                it.endsWith(ClusterView.MUST_BE_EQUAL)
+                                        && !before.warnings().contains(it))
+                .forEach(it -> LOG.warn("The configuration of {}", it));
+        if (replicator.role() == Role.ACTIVE) {
+            registry.update(nodeId, own);
+            peers.forEach(this::register);
+        }
     }
 
-    /** A follower cannot refuse a committed entry, so the leader refuses clients on its behalf. */
-    private @Nullable String fullDisk(LogHost logs) {
-        if (!logs.fullDisks().isEmpty()) {
-            return "the disk is full. " + DiskGuard.REMEDY;
+    private void register(PeerStatus peer) {
+        NodeReport report = peer.report();
+        if (peer.reachable() && report != null) {
+            registry.update(peer.nodeId(), report);
         }
-        for (PeerStatus peer : peers()) {
-            NodeReport report = peer.report();
-            if (peer.reachable() && report != null && report.fullDisk() != null) {
-                return "the disk of node " + peer.nodeId() + " is full. " + DiskGuard.REMEDY;
-            }
-        }
-        return null;
     }
 
     /** Leaves the group. A leader first commits what it has sequenced, and then hands over. */
@@ -219,6 +288,7 @@ public final class ClusterNode implements AutoCloseable {
         if (watching != null) {
             watching.close();
         }
+        registry.close();
         try (Members _ = members) {
             replicator.close();
         }

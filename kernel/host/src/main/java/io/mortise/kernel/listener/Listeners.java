@@ -18,6 +18,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.NetUtil;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -438,23 +439,40 @@ public final class Listeners implements AutoCloseable {
     private static void addEndpoint(String name, Port port, List<Endpoint> endpoints) {
         for (Claim claim : port.current()) {
             if (claim.name().equals(name)) {
-                ListenerSettings told = claim.settings();
-                String host = told.advertisedHost();
                 endpoints.add(
-                        new Endpoint(
+                        endpoint(
                                 name,
-                                host == null ? host(port.addresses().getFirst()) : host,
-                                told.advertisedPort() == 0
-                                        ? port.number()
-                                        : told.advertisedPort()));
+                                claim.settings(),
+                                port.addresses().getFirst().getAddress(),
+                                port.number()));
             }
         }
     }
 
+    /**
+     * Returns the address that a listener will advertise once it is open, or null if it is
+     * disabled. May block.
+     */
+    public static @Nullable Endpoint plannedEndpoint(
+            String name, ListenerSettings settings, int port) {
+        return settings.enabled()
+                ? endpoint(name, settings, address(name, settings.addresses().getFirst()), port)
+                : null;
+    }
+
+    private static Endpoint endpoint(
+            String name, ListenerSettings settings, InetAddress bound, int port) {
+        String host = settings.advertisedHost();
+        return new Endpoint(
+                name,
+                host == null ? host(bound) : host,
+                settings.advertisedPort() == 0 ? port : settings.advertisedPort());
+    }
+
     /** Returns the host to advertise. A wildcard address is replaced by the machine's host name. */
-    private static String host(InetSocketAddress bound) {
-        if (!bound.getAddress().isAnyLocalAddress()) {
-            return bound.getAddress().getHostAddress();
+    private static String host(InetAddress bound) {
+        if (!bound.isAnyLocalAddress()) {
+            return bound.getHostAddress();
         }
         try {
             return InetAddress.getLocalHost().getHostName();

@@ -103,9 +103,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
             RandomGenerator random) {
         this.metadata = metadata;
         this.policy = policy;
-        this.decisions =
-                new TopicDecisions(
-                        policy, engines, replicas > 1 ? PartitionEntry.ACTIVE_NODE : nodeId);
+        this.decisions = new TopicDecisions(policy, engines, nodeId, replicas);
         this.replicas = replicas;
         this.host = host;
         this.node = new LocalNode(nodeId);
@@ -135,22 +133,16 @@ public final class BrokerTopics implements Topics, AutoCloseable {
                 .thenApply(topic -> checkReplicas(topic, spec.configs()));
     }
 
-    /** Logs a warning if {@code min.insync.replicas} is above the majority of the replicas. */
+    /** Logs a warning if {@code min.insync.replicas} is above 1 on a single node. */
     private Topic checkReplicas(Topic topic, Map<String, @Nullable String> changes) {
         String key = TopicConfigKey.MIN_INSYNC_REPLICAS.key;
-        int majority = replicas / 2 + 1;
-        if (changes.get(key) != null && Integer.parseInt(topic.config(key)) > majority) {
+        if (replicas == 1 && changes.get(key) != null && !topic.config(key).equals("1")) {
             LOG.warn(
-                    "{}: {} is {}, but each partition has {}",
+                    "{}: {} is {}, but each partition has one replica, so acks=all waits only for"
+                            + " that replica",
                     topic,
                     key,
-                    topic.config(key),
-                    replicas == 1
-                            ? "one replica, so acks=all waits only for that replica"
-                            : replicas
-                                    + " replicas, and acks=all waits for "
-                                    + majority
-                                    + " of them");
+                    topic.config(key));
         }
         return topic;
     }

@@ -10,6 +10,7 @@ import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
 import io.mortise.kernel.metadata.MetadataRecord.TopicCreated;
 import io.mortise.kernel.metadata.MetadataRecord.TopicDeleted;
+import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.Shards;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.routing.TopicNames;
@@ -43,10 +44,13 @@ final class TopicDecisions {
     /** The leader of new partitions. */
     private final int leader;
 
-    TopicDecisions(TopicPolicy policy, EngineCatalog engines, int leader) {
+    private final int replicas;
+
+    TopicDecisions(TopicPolicy policy, EngineCatalog engines, int nodeId, int replicas) {
         this.policy = policy;
         this.engines = engines;
-        this.leader = leader;
+        this.leader = replicas > 1 ? PartitionEntry.ACTIVE_NODE : nodeId;
+        this.replicas = replicas;
     }
 
     Change<TopicId> create(MetadataImage image, TopicId id, TopicSpec spec) {
@@ -107,6 +111,7 @@ final class TopicDecisions {
         String engine = configs.inForce(TopicConfigKey.STORAGE_ENGINE);
         configs.checkEngine(engine, engines.engines());
         configs.checkCompaction();
+        checkInSyncReplicas(configs);
         List<MetadataRecord> records = new ArrayList<>(partitions + 2);
         records.add(
                 new TopicCreated(
@@ -119,6 +124,17 @@ final class TopicDecisions {
         records.add(new GenerationPut(id.uuid(), 0, engine, 0));
         addPartitions(id, spec.internal(), 0, partitions, records);
         return new Change<>(records, id);
+    }
+
+    /** A cluster acknowledges when a majority has a record, and cannot wait for more replicas. */
+    private void checkInSyncReplicas(TopicConfigs configs) {
+        TopicConfigKey key = TopicConfigKey.MIN_INSYNC_REPLICAS;
+        String value = configs.own().get(key.key);
+        int majority = replicas / 2 + 1;
+        if (replicas > 1 && value != null && Integer.parseInt(value) > majority) {
+            throw key.refused(
+                    value, "1 to " + majority + ", the majority of the " + replicas + " nodes");
+        }
     }
 
     private void addPartitions(
@@ -158,6 +174,7 @@ final class TopicDecisions {
         String engine = sameChoice(before, after) ? engineBefore : chosen(after);
         after.checkEngine(engine, engines.engines());
         after.checkCompaction();
+        checkInSyncReplicas(after);
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new TopicConfigured(id.uuid(), after.own()));
         if (!engine.equals(engineBefore)) {

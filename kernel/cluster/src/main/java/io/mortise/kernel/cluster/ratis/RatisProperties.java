@@ -86,7 +86,7 @@ final class RatisProperties {
                 TimeDuration.valueOf(Integer.getInteger("tune.wait", 100), TimeUnit.MICROSECONDS));
         // A delay above the heartbeat interval would leave a follower without entries (RATIS-2523).
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(
-                properties, "1ms,10," + electionTimeoutMillis / 10 + "ms," + Integer.MAX_VALUE / 2);
+                properties, "1ms,10," + electionTimeoutMillis / 4 + "ms," + Integer.MAX_VALUE / 2);
     }
 
     private static TimeDuration millis(long millis) {

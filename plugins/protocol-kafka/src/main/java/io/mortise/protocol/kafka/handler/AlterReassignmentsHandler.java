@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Handles AlterPartitionReassignments (KIP-455). A partition has one replica, on this node, so that
+ * Handles AlterPartitionReassignments (KIP-455). Every node stores every partition, so that
  * assignment succeeds immediately and any other is refused.
  */
 public final class AlterReassignmentsHandler
@@ -60,7 +60,7 @@ public final class AlterReassignmentsHandler
 
     private ApiError reassign(@Nullable Topic topic, ReassignablePartition asked) {
         int index = asked.partitionIndex();
-        List<Integer> self = List.of(services.broker().self().id());
+        List<Integer> all = services.broker().replicas().all();
         if (topic == null || index < 0 || index >= topic.partitionCount()) {
             return new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         } else if (asked.replicas() == null) { // null requests a cancellation
@@ -70,10 +70,15 @@ public final class AlterReassignmentsHandler
                     Errors.INVALID_REPLICA_ASSIGNMENT,
                     "the partition is stored on another node, and moving partitions is not "
                             + "supported");
-        } else if (!asked.replicas().equals(self)) {
+        } else if (!Brokers.isFullAssignment(services.broker(), asked.replicas())) {
             return new ApiError(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "a partition has one replica, so only the assignment " + self + " is possible");
+                    (all.size() == 1
+                                    ? "a partition has one replica"
+                                    : "every node stores every partition")
+                            + ", so only the assignment "
+                            + all
+                            + " is possible");
         }
         return ApiError.NONE;
     }

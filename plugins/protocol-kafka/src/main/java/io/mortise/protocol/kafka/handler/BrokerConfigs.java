@@ -58,7 +58,7 @@ final class BrokerConfigs {
                     "(connections|group|max\\.incremental|offsets|producer|share|socket"
                             + "|transaction|transactional)\\..*");
 
-    private static final String ONE_REPLICA = "A partition has one replica.";
+    private static final String ALL_NODES = "Every node stores every partition.";
 
     private BrokerConfigs() {}
 
@@ -88,6 +88,7 @@ final class BrokerConfigs {
     private static List<ConfigKey> ofNode(Services services) {
         Broker broker = services.broker();
         String id = Integer.toString(broker.self().id());
+        String replicas = Integer.toString(broker.replicas().all().size());
         String partitions = Integer.toString(services.topics().defaultPartitions());
         String directories =
                 broker.logDirectories().stream()
@@ -107,8 +108,8 @@ final class BrokerConfigs {
                         directories,
                         "The log directories of all storage engines."),
                 new ConfigKey("delete.topic.enable", "boolean", "true", "Always."),
-                new ConfigKey("default.replication.factor", "int", "1", ONE_REPLICA),
-                new ConfigKey("offsets.topic.replication.factor", "int", "1", ONE_REPLICA),
+                new ConfigKey("default.replication.factor", "int", replicas, ALL_NODES),
+                new ConfigKey("offsets.topic.replication.factor", "int", replicas, ALL_NODES),
                 new ConfigKey(
                         "num.partitions",
                         "int",
@@ -164,11 +165,19 @@ final class BrokerConfigs {
                 return refusal + "set " + setting + " under " + PLUGIN + " in mortise.yaml";
             }
         }
+        boolean single = services.broker().replicas().all().size() == 1;
         if (name.endsWith(".replication.factor")) {
-            return refusal + "a partition has one replica";
+            return refusal
+                    + (single
+                            ? "a partition has one replica"
+                            : "every node stores every partition");
         }
         return name.contains(".throttled.") || name.startsWith("replica.")
-                ? refusal + "a partition has one replica, so there is no replication to throttle"
+                ? refusal
+                        + (single
+                                ? "a partition has one replica, so there is no replication to"
+                                        + " throttle"
+                                : "replication is not throttled")
                 : refusal + "configure the broker in mortise.yaml";
     }
 }

@@ -7,6 +7,7 @@ import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.spi.broker.Broker;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /**
  * Selects the endpoint of a node to advertise to a client, on the listener through which the client
@@ -29,6 +30,27 @@ final class Brokers {
                 ? new Broker.Endpoint(
                         listener, local(connection).getHostString(), local(connection).getPort())
                 : found;
+    }
+
+    /**
+     * Returns the nodes that a client of this connection can use. Another node is omitted if it has
+     * no listener of the connection's name.
+     */
+    static List<Broker.Node> advertised(KafkaConnection connection, Broker broker) {
+        String listener = connection.connection().listener();
+        int self = broker.self().id();
+        return broker.nodes().stream()
+                .filter(
+                        node ->
+                                node.id() == self
+                                        || node.endpoints().stream()
+                                                .anyMatch(it -> it.listener().equals(listener)))
+                .toList();
+    }
+
+    /** Returns true if a replica assignment names exactly the nodes that store every partition. */
+    static boolean isFullAssignment(Broker broker, List<Integer> assignment) {
+        return assignment.stream().sorted().toList().equals(broker.replicas().all());
     }
 
     private static InetSocketAddress local(KafkaConnection connection) {

@@ -15,8 +15,6 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartit
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
-
 /** Handles CreatePartitions, which increases the partition count of topics. */
 public final class CreatePartitionsHandler implements RequestHandler<CreatePartitionsRequestData> {
     private final Services services;
@@ -71,7 +69,7 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
                                     + " partitions, and the partition count can only be increased");
         }
         return error == Errors.INVALID_REPLICA_ASSIGNMENT
-                ? "each new partition needs the assignment [" + services.broker().self().id() + "]"
+                ? "each new partition needs the assignment " + services.broker().replicas().all()
                 : error.message();
     }
 
@@ -79,8 +77,9 @@ public final class CreatePartitionsHandler implements RequestHandler<CreateParti
         if (asked.assignments() == null) {
             return true;
         }
-        List<Integer> self = List.of(services.broker().self().id());
+
         return asked.assignments().size() == asked.count() - topic.partitionCount()
-                && asked.assignments().stream().allMatch(a -> a.brokerIds().equals(self));
+                && asked.assignments().stream()
+                        .allMatch(a -> Brokers.isFullAssignment(services.broker(), a.brokerIds()));
     }
 }

@@ -27,13 +27,15 @@ import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Handles CreateTopics. Every topic is created with one replica per partition. */
+/**
+ * Handles CreateTopics. Every node stores every partition, so a lower replication factor gives the
+ * number of nodes.
+ */
 public final class CreateTopicsHandler implements RequestHandler<CreateTopicsRequestData> {
     private static final Logger LOG = LoggerFactory.getLogger(CreateTopicsHandler.class);
     private static final String ANY_FACTOR = "accept.any.replication.factor";
@@ -108,13 +110,17 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                     Errors.INVALID_REPLICATION_FACTOR,
                     factor + " is not a valid replication factor");
         }
-        if (factor > 1 && !services.settings().all().flag(ANY_FACTOR)) {
+        if (factor > replicas() && !services.settings().all().flag(ANY_FACTOR)) {
             return new Fault(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "replication factor "
                             + factor
-                            + " is not supported: a partition has one replica. Use 1 or -1, or"
-                            + " treat any factor as 1 by setting "
+                            + (replicas() == 1
+                                    ? " is not supported: a partition has one replica. Use 1 or -1,"
+                                            + " or treat any factor as 1 by setting "
+                                    : " is larger than the cluster of "
+                                            + replicas()
+                                            + " nodes. Use -1, or accept any factor by setting ")
                             + ANY_FACTOR
                             + " under plugins.protocol-kafka in mortise.yaml");
         }
@@ -125,6 +131,10 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                         asked.numPartitions() + " is not a valid partition count");
     }
 
+    private int replicas() {
+        return services.broker().replicas().all().size();
+    }
+
     private @Nullable Fault assignmentFault(CreatableTopic asked) {
         if (asked.numPartitions() != BY_DEFAULT || asked.replicationFactor() != BY_DEFAULT) {
             return new Fault(
@@ -132,16 +142,16 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
                     "replica assignments cannot be combined with a partition count or a "
                             + "replication factor");
         }
-        List<Integer> self = List.of(services.broker().self().id());
+
         Set<Integer> partitions = new HashSet<>();
         for (CreatableReplicaAssignment assignment : asked.assignments()) {
-            if (!assignment.brokerIds().equals(self)) {
+            if (!Brokers.isFullAssignment(services.broker(), assignment.brokerIds())) {
                 return new Fault(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
                         "the replica assignment "
                                 + assignment.brokerIds()
                                 + " is invalid: only "
-                                + self
+                                + services.broker().replicas().all()
                                 + " is possible");
             }
             partitions.add(assignment.partitionIndex());
@@ -195,13 +205,14 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
         }
     }
 
-    private static void warnOfReplicas(Topic topic, int factor) {
-        if (factor > 1) {
+    private void warnOfReplicas(Topic topic, int factor) {
+        if (factor > replicas()) {
             LOG.warn(
-                    "{} was requested with replication factor {}, but was created with one "
-                            + "replica per partition",
+                    "{} was requested with replication factor {}, but was created with {} per"
+                            + " partition",
                     topic,
-                    factor);
+                    factor,
+                    replicas() == 1 ? "one replica" : replicas() + " replicas");
         }
     }
 
@@ -211,7 +222,7 @@ public final class CreateTopicsHandler implements RequestHandler<CreateTopicsReq
             result.setTopicConfigErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
             return;
         }
-        result.setNumPartitions(topic.partitionCount()).setReplicationFactor((short) 1);
+        result.setNumPartitions(topic.partitionCount()).setReplicationFactor((short) replicas());
         for (ConfigKey key : services.topics().configKeys()) {
             ConfigValue config = ConfigValue.ofTopic(topic, key);
             result.configs()

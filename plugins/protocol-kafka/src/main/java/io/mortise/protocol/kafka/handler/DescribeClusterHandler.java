@@ -36,7 +36,7 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
                         .setEndpointType(BROKERS)
                         .setClusterId(services.broker().clusterId())
                         .setControllerId(services.broker().self().id());
-        for (Broker.Node node : services.broker().nodes()) {
+        for (Broker.Node node : Brokers.advertised(request.connection(), services.broker())) {
             Broker.Endpoint endpoint = Brokers.endpoint(request.connection(), node);
             response.brokers()
                     .add(

@@ -7,6 +7,7 @@ import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
+import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.ResourceType;
@@ -111,11 +112,11 @@ public final class DescribeTopicPartitionsHandler
         if (partition == null) {
             return answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
         }
-        List<Integer> self = List.of(services.broker().self().id());
-        return answer.setLeaderId(self.getFirst())
+        Broker.ReplicaSet replicas = services.broker().replicas();
+        return answer.setLeaderId(services.broker().self().id())
                 .setLeaderEpoch(partition.leaderEpoch())
-                .setReplicaNodes(self)
-                .setIsrNodes(self)
+                .setReplicaNodes(replicas.all())
+                .setIsrNodes(replicas.inSync())
                 .setEligibleLeaderReplicas(List.of())
                 .setLastKnownElr(List.of());
     }

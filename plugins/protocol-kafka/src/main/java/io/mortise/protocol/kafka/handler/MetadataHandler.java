@@ -67,7 +67,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                 new MetadataResponseData()
                         .setClusterId(services.broker().clusterId())
                         .setControllerId(services.broker().self().id());
-        for (Broker.Node node : services.broker().nodes()) {
+        for (Broker.Node node : nodes(request)) {
             Broker.Endpoint endpoint = Brokers.endpoint(connection, node);
             response.brokers()
                     .add(
@@ -82,6 +82,18 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                     Access.clusterOperations(connection.identity()));
         }
         request.respond(response);
+    }
+
+    /**
+     * Returns the nodes to advertise. Producers and consumers learn all of them, so that they find
+     * the next active node. A request for no topics gets only this node, because the admin client
+     * sends ListGroups to every node of that response and fails if a passive one does not answer.
+     */
+    private List<Broker.Node> nodes(Request<MetadataRequestData> request) {
+        List<MetadataRequestTopic> asked = request.message().topics();
+        return request.version() >= NULL_IS_ALL && asked != null && asked.isEmpty()
+                ? List.of(services.broker().self())
+                : Brokers.advertised(request.connection(), services.broker());
     }
 
     private void addTopics(Request<MetadataRequestData> request, MetadataResponseData response) {
@@ -218,10 +230,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         if (partition == null) {
             return answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
         }
-        List<Integer> self = List.of(services.broker().self().id());
-        return answer.setLeaderId(self.getFirst())
+        Broker.ReplicaSet replicas = services.broker().replicas();
+        return answer.setLeaderId(services.broker().self().id())
                 .setLeaderEpoch(partition.leaderEpoch())
-                .setReplicaNodes(self)
-                .setIsrNodes(self);
+                .setReplicaNodes(replicas.all())
+                .setIsrNodes(replicas.inSync());
     }
 }

@@ -85,6 +85,11 @@ record ActingBroker(Broker broker, Principal principal) implements Broker, Secur
     }
 
     @Override
+    public ReplicaSet replicas() {
+        return broker.replicas();
+    }
+
+    @Override
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
         return broker.allocateProducerIds();
     }

@@ -1,0 +1,215 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** {@code mortise cluster local}: runs three nodes as child processes, to try a failover. */
+@Command(
+        name = "local",
+        description =
+                "Runs a cluster of three nodes on this machine, and shows how to try a failover. A"
+                        + " node that is killed starts again after 10 s. Ctrl-C stops all.",
+        mixinStandardHelpOptions = true)
+final class LocalClusterCommand implements Callable<Integer> {
+    private static final long POLL_MILLIS = 200;
+    private static final int RESTART_SECONDS = 10;
+    private static final int STOP_SECONDS = 60;
+
+    /** The exit codes with which a broker refuses to start. */
+    private static final List<Integer> REFUSED = List.of(1, 2);
+
+    @Spec private @Nullable CommandSpec spec;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description =
+                    "The folder for the nodes' configuration, data and logs (default: local-cluster"
+                            + " beside the data directory).")
+    private @Nullable Path directory;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description =
+                    "The first of 60 consecutive ports on loopback (default: ${DEFAULT-VALUE}).")
+    private int firstPort = 19_000;
+
+    /** When each node that has ended is started again, by node id. */
+    private final Map<Integer, Long> restartNanos = new HashMap<>();
+
+    /** Guarded by this. */
+    private boolean stopping;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        int lastPort = 65_536 - LocalNode.NODES * LocalNode.PORTS_PER_NODE;
+        if (firstPort < 1 || firstPort > lastPort) {
+            throw CommandFailure.misused("--port needs a number from 1 to " + lastPort);
+        }
+        Path folder =
+                (directory != null
+                                ? directory
+                                : Path.of(System.getProperty("mortise.data", "data"))
+                                        .resolveSibling("local-cluster"))
+                        .toAbsolutePath()
+                        .normalize();
+        List<LocalNode> nodes =
+                IntStream.range(0, LocalNode.NODES)
+                        .mapToObj(id -> new LocalNode(id, folder, firstPort))
+                        .toList();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes), "mortise-stop"));
+        try {
+            for (LocalNode node : nodes) {
+                node.configure();
+            }
+            print("Starting three nodes in " + folder + " ...");
+            for (LocalNode node : nodes) {
+                start(node);
+            }
+            supervise(nodes);
+        } catch (IOException failed) {
+            throw CommandFailure.refused(
+                    "cannot run the nodes in " + folder + ": " + failed.getMessage());
+        }
+        return 0;
+    }
+
+    private synchronized void start(LocalNode node) throws IOException {
+        if (!stopping) {
+            node.start(Path.of(System.getProperty("mortise.home", ".")));
+        }
+    }
+
+    private synchronized boolean isStopping() {
+        return stopping;
+    }
+
+    private void supervise(List<LocalNode> nodes) throws IOException, InterruptedException {
+        long reportedPid = -1;
+        while (!isStopping()) {
+            for (LocalNode node : nodes) {
+                Process process = node.process();
+                if (process == null) {
+                    return;
+                } else if (!process.isAlive()) {
+                    restartLater(node, process.exitValue());
+                } else if (process.pid() != reportedPid && node.serves()) {
+                    if (reportedPid < 0) {
+                        printGuide(nodes);
+                    }
+                    reportedPid = process.pid();
+                    print(
+                            "Node %d is active. Kill it: kill -9 %d"
+                                    .formatted(node.id(), reportedPid));
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private void restartLater(LocalNode node, int exitCode) throws IOException {
+        if (REFUSED.contains(exitCode)) {
+            List<String> log = Files.readAllLines(node.log());
+            String cause =
+                    log.reversed().stream()
+                            .filter(it -> it.startsWith("mortise: "))
+                            .findFirst()
+                            .orElse("see " + node.log());
+            throw CommandFailure.refused(
+                    "node " + node.id() + " cannot run: " + cause.replaceFirst("^mortise: ", ""));
+        }
+        Long due = restartNanos.get(node.id());
+        if (due == null && !isStopping()) {
+            restartNanos.put(
+                    node.id(), System.nanoTime() + TimeUnit.SECONDS.toNanos(RESTART_SECONDS));
+            print(
+                    "Node %d has ended, and starts again in %d s."
+                            .formatted(node.id(), RESTART_SECONDS));
+        } else if (due != null && System.nanoTime() - due >= 0) {
+            restartNanos.remove(node.id());
+            start(node);
+        }
+    }
+
+    private void printGuide(List<LocalNode> nodes) {
+        var table = new Table("NODE", "KAFKA", "MQTT", "AMQP", "ROCKETMQ", "CONSOLE", "LOG");
+        for (LocalNode node : nodes) {
+            table.row(
+                    node.id(),
+                    node.port("kafka"),
+                    node.port("mqtt"),
+                    node.port("amqp"),
+                    node.port("rocketmq"),
+                    node.port("admin"),
+                    node.log());
+        }
+        print("");
+        table.print(out());
+        String servers =
+                nodes.stream()
+                        .map(it -> "127.0.0.1:" + it.port("kafka"))
+                        .collect(Collectors.joining(","));
+        print(
+                """
+
+                Only the active node accepts connections, so give clients all three addresses.
+                In a second terminal, write a message:
+                  echo hello | kcat -P -b %1$s -t demo
+                Kill the active node, and read the message from the next one:
+                  kcat -C -b %1$s -t demo -e
+                Look at the cluster from any node that runs:
+                  mortise cluster status --data '%2$s'
+                """
+                        .formatted(servers, nodes.getFirst().data()));
+    }
+
+    private void stop(List<LocalNode> nodes) {
+        synchronized (this) {
+            stopping = true;
+        }
+        List<Process> processes =
+                nodes.stream().map(LocalNode::process).filter(Objects::nonNull).toList();
+        processes.forEach(Process::destroy);
+        try {
+            for (Process process : processes) {
+                if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+                    process.destroyForcibly();
+                }
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private PrintWriter out() {
+        return requireNonNull(spec).commandLine().getOut();
+    }
+
+    private void print(String line) {
+        out().println(line);
+        out().flush();
+    }
+}

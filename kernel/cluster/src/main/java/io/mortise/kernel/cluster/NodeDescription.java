@@ -1,0 +1,23 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster;
+
+import io.mortise.spi.broker.Broker.Endpoint;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The facts about a node that do not change while it runs.
+ *
+ * @param endpoints the addresses at which clients reach the node while it is active
+ * @param settings the settings that should be equal on all nodes, by their name in messages
+ */
+public record NodeDescription(
+        String version, List<Endpoint> endpoints, Map<String, String> settings) {
+    public NodeDescription {
+        endpoints = List.copyOf(endpoints);
+        settings = Map.copyOf(settings);
+    }
+}

@@ -1,0 +1,87 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.PluginDefinitions;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker.Endpoint;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The version and the client addresses of every node, stored in the metadata. An active node can
+ * therefore also name a node that has been down since before its own start, and clients find that
+ * node if it is the next to lead. Thread-safe.
+ */
+final class NodeRegistry implements AutoCloseable {
+    /** The owner of the definitions. It is not a valid plugin id, so no plugin sees them. */
+    private static final String OWNER = "$nodes";
+
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    record Entry(String version, List<Endpoint> endpoints) {}
+
+    private record Stored(String text, Entry entry) {}
+
+    private final PluginDefinitions definitions;
+    private final Map<Integer, Stored> stored = new ConcurrentHashMap<>();
+    private final Set<Integer> updating = ConcurrentHashMap.newKeySet();
+    private final Registration following;
+
+    NodeRegistry(Metadata metadata) {
+        this.definitions = new PluginDefinitions(metadata, OWNER);
+        this.following = definitions.onChange(this::changed);
+    }
+
+    private void changed(String name, @Nullable String text) {
+        try {
+            if (text == null) {
+                stored.remove(Integer.valueOf(name));
+            } else {
+                stored.put(
+                        Integer.valueOf(name), new Stored(text, JSON.readValue(text, Entry.class)));
+            }
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a node's entry, or null if no active node has seen it yet. */
+    @Nullable Entry find(int nodeId) {
+        Stored known = stored.get(nodeId);
+        return known == null ? null : known.entry();
+    }
+
+    /** Stores a node's report if it differs. Only the active node calls this, and repeats it. */
+    void update(int nodeId, NodeReport report) {
+        var entry = new Entry(report.version(), report.endpoints());
+        Stored known = stored.get(nodeId);
+        if ((known == null || !known.entry().equals(entry)) && updating.add(nodeId)) {
+            definitions
+                    .replace(
+                            Integer.toString(nodeId),
+                            known == null ? null : known.text(),
+                            JSON.valueToTree(entry).toString())
+                    .whenComplete((_, _) -> updating.remove(nodeId));
+        }
+    }
+
+    @Override
+    public void close() {
+        following.close();
+    }
+}

@@ -1,0 +1,170 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.ForwardingFileLayer;
+import io.mortise.tests.smoke.FailingFiles;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Full, failing and lost disks of single members. */
+class ClusterDiskTest {
+    private static final long PLENTY = 1L << 40;
+
+    private final List<AtomicBoolean> failing =
+            EmbeddedCluster.NODES.stream().map(_ -> new AtomicBoolean()).toList();
+    private final List<AtomicLong> usableBytes =
+            EmbeddedCluster.NODES.stream().map(_ -> new AtomicLong(PLENTY)).toList();
+    private EmbeddedCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        cluster =
+                new EmbeddedCluster(
+                                folder,
+                                "",
+                                (id, builder) -> builder.aroundLogs((_, files) -> disk(id, files)))
+                        .start();
+        cluster.createTopic("data", Map.of());
+        cluster.produce("data", List.of("first"));
+    }
+
+    private FileLayer disk(int id, FileLayer files) {
+        return new ForwardingFileLayer(new FailingFiles(files, failing.get(id))) {
+            @Override
+            public long usableBytes() {
+                return usableBytes.get(id).get();
+            }
+        };
+    }
+
+    /** Returns the message with which the active node refuses records, or null. */
+    private @Nullable String fullDisk() {
+        return ((TransactionalPartition) cluster.partition("data")).fullDisk();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aFullFollowerMakesTheLeaderRefuseUntilItHasSpaceOrIsDown() throws Exception {
+        int follower = cluster.passive();
+        usableBytes.get(follower).set(100 << 20);
+        Await.until("the leader knows", () -> fullDisk() != null);
+
+        assertThat(fullDisk()).contains("disk of node " + follower);
+        assertThat(cluster.command(cluster.awaitActive(), "cluster status"))
+                .contains("new messages are refused, because on node " + follower);
+        try (var producer = cluster.producer(Map.of("retries", 0, "enable.idempotence", false))) {
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("data", "refused")).get())
+                    .hasCauseInstanceOf(KafkaStorageException.class);
+        }
+        try (Admin admin = cluster.admin()) {
+            admin.deleteRecords(
+                            Map.of(new TopicPartition("data", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+        }
+
+        usableBytes.get(follower).set(PLENTY);
+        cluster.produce("data", List.of("with space"));
+
+        usableBytes.get(follower).set(0);
+        Await.until("the leader knows", () -> fullDisk() != null);
+        cluster.stop(follower);
+        cluster.produce("data", List.of("without the node"));
+        assertThat(cluster.read("data")).containsExactly("1=with space", "2=without the node");
+    }
+
+    @Test
+    void aLeaderWithAFailingDiskStepsDownAndReturnsWithAllRecords() throws Exception {
+        int broken = cluster.awaitActive();
+        failing.get(broken).set(true);
+        cluster.produce("data", List.of("second"));
+        cluster.awaitActive(id -> id != broken);
+        cluster.produce("data", List.of("third"));
+
+        failing.get(broken).set(false);
+        cluster.failOverTo(broken);
+
+        assertThat(cluster.read("data")).containsExactly("0=first", "1=second", "2=third");
+    }
+
+    @Test
+    void aMemberThatLostFilesStaysOutOfTheCluster() throws Exception {
+        int damaged = cluster.passive();
+        Path data = cluster.data(damaged);
+        Await.until("a checkpoint with the record", () -> hasCheckpointed(damaged));
+        cluster.stop(damaged);
+
+        Files.move(data.resolve("logs"), data.resolve("logs.away"));
+        assertRefused(damaged, "but the cluster has committed it up to offset");
+        Files.move(data.resolve("logs"), data.resolve("logs.empty"));
+        Files.move(data.resolve("logs.away"), data.resolve("logs"));
+
+        Files.move(data.resolve("cluster/raft"), data.resolve("raft.away"));
+        assertRefused(damaged, "is missing, and replacing a member is not supported yet");
+        Files.move(data.resolve("raft.away"), data.resolve("cluster/raft"));
+
+        Path away = Files.move(data, data.resolveSibling("away"));
+        assertRefused(damaged, "not supported yet");
+        Files.move(data, data.resolveSibling("empty"));
+        Files.move(away, data);
+
+        cluster.start(damaged);
+        cluster.awaitInSync();
+        assertThat(cluster.read("data")).containsExactly("0=first");
+    }
+
+    private boolean hasCheckpointed(int id) {
+        UUID topic = cluster.partition("data").logId().topicId().uuid();
+        try {
+            String hex =
+                    HexFormat.of()
+                            .formatHex(
+                                    Files.readAllBytes(
+                                            cluster.data(id).resolve("cluster/checkpoint")));
+            return hex.contains(topic.toString().replace("-", ""));
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
+    private void assertRefused(int id, String message) throws Exception {
+        var terminated = cluster.start(id).terminated().toCompletableFuture();
+        assertThatThrownBy(() -> terminated.get(60, TimeUnit.SECONDS))
+                .hasCauseInstanceOf(RefusedException.class)
+                .hasMessageContaining(message);
+        cluster.stop(id);
+    }
+}

@@ -1,0 +1,286 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.Await;
+import io.mortise.tests.process.KafkaRead;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** Features whose behaviour differs in a cluster, on one cluster that fails over cleanly. */
+class ClusterFeaturesTest {
+    @TempDir private static Path folder;
+    private static EmbeddedCluster cluster;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new EmbeddedCluster(folder, "").start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void kafkaDescribesAllNodesAndTheSameClusterAfterAFailover() throws Exception {
+        cluster.awaitInSync();
+        String clusterId;
+        int epoch;
+        try (Admin admin = cluster.admin()) {
+            admin.createTopics(List.of(new NewTopic("described", 1, (short) 1))).all().get();
+            clusterId = admin.describeCluster().clusterId().get();
+            epoch = cluster.partition("described").leaderEpoch();
+            assertThat(admin.describeCluster().nodes().get())
+                    .extracting(Node::id)
+                    .containsExactlyInAnyOrder(0, 1, 2);
+            TopicPartitionInfo partition = describe(admin, "described");
+            assertThat(partition.leader().id()).isEqualTo(cluster.awaitActive());
+            assertThat(partition.replicas()).extracting(Node::id).containsExactly(0, 1, 2);
+            assertThat(partition.isr()).extracting(Node::id).containsExactly(0, 1, 2);
+            assertThat(admin.describeMetadataQuorum().quorumInfo().get().voters()).hasSize(3);
+            admin.alterConsumerGroupOffsets(
+                            "listed",
+                            Map.of(new TopicPartition("described", 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+        }
+
+        int stopped = cluster.awaitActive();
+        cluster.stop(stopped);
+        Await.until(
+                "two replicas in sync",
+                () -> cluster.active().broker().replicas().inSync().size() == 2);
+        try (Admin admin = cluster.admin()) {
+            assertThat(admin.describeCluster().clusterId().get()).isEqualTo(clusterId);
+            assertThat(admin.describeCluster().nodes().get())
+                    .as("a node that is down may lead next")
+                    .hasSize(3);
+            assertThat(describe(admin, "described").isr())
+                    .extracting(Node::id)
+                    .hasSize(2)
+                    .doesNotContain(stopped);
+            assertThat(admin.listGroups().all().get())
+                    .extracting(GroupListing::groupId)
+                    .contains("listed");
+            assertThat(cluster.partition("described").leaderEpoch()).isGreaterThan(epoch);
+        } finally {
+            cluster.start(stopped);
+        }
+    }
+
+    private static TopicPartitionInfo describe(Admin admin, String topic) throws Exception {
+        return requireNonNull(admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic))
+                .partitions()
+                .getFirst();
+    }
+
+    @Test
+    void replicationBeyondTheClusterAndReassignmentsAreRefused() throws Exception {
+        cluster.createTopic("quorum", Map.of("min.insync.replicas", "2"));
+        try (Admin admin = cluster.admin()) {
+            assertThatThrownBy(
+                            () ->
+                                    admin.createTopics(List.of(new NewTopic("wide", 1, (short) 4)))
+                                            .all()
+                                            .get())
+                    .hasCauseInstanceOf(InvalidReplicationFactorException.class)
+                    .hasMessageContaining("cluster of 3 nodes");
+            assertThatThrownBy(
+                            () -> cluster.createTopic("strict", Map.of("min.insync.replicas", "3")))
+                    .hasCauseInstanceOf(InvalidConfigurationException.class)
+                    .hasMessageContaining("majority of the 3 nodes");
+            var move =
+                    Map.of(
+                            new TopicPartition("quorum", 0),
+                            Optional.of(new NewPartitionReassignment(List.of(0, 1))));
+            assertThatThrownBy(() -> admin.alterPartitionReassignments(move).all().get())
+                    .hasCauseInstanceOf(InvalidReplicaAssignmentException.class)
+                    .hasMessageContaining("every node stores every partition");
+        }
+    }
+
+    @Test
+    void batchesThatSpanEntriesSurviveAFailover() throws Exception {
+        cluster.createTopic("large", Map.of("max.message.bytes", Integer.toString(20 << 20)));
+        var random = new Random(1);
+        List<String> values =
+                IntStream.of(10, 15 << 20, 10, 3 << 20, 2 << 20)
+                        .mapToObj(length -> letters(random, length))
+                        .toList();
+        cluster.produce("large", values);
+
+        cluster.failOver();
+
+        // Compares hashes, so that a failure does not print megabytes.
+        assertThat(
+                        KafkaRead.all(cluster.bootstrap(), "large").stream()
+                                .map(it -> it.value().hashCode()))
+                .containsExactlyElementsOf(values.stream().map(String::hashCode).toList());
+    }
+
+    private static String letters(Random random, int length) {
+        var text = new StringBuilder(length);
+        random.ints(length, 'a', 'z').forEach(text::appendCodePoint);
+        return text.toString();
+    }
+
+    @Test
+    void memoryTopicsSurviveAFailoverAndNeverReuseAnOffset() throws Exception {
+        cluster.createTopic("volatile", Map.of("storage.engine", "memory", "durability", "MEMORY"));
+        cluster.produce("volatile", List.of("a", "b"));
+
+        cluster.failOver();
+        assertThat(cluster.read("volatile")).containsExactly("0=a", "1=b");
+
+        cluster.close();
+        cluster.start();
+        cluster.produce("volatile", List.of("c"));
+        assertThat(cluster.read("volatile")).endsWith("2=c");
+    }
+
+    @Test
+    void everyReplicaFollowsAChangeOfEngineAndOfDurability() throws Exception {
+        cluster.createTopic("moving", Map.of("durability", "OS"));
+        cluster.produce("moving", List.of("on segment"));
+        cluster.active()
+                .broker()
+                .topics()
+                .alterConfig(
+                        cluster.partition("moving").topic().id(),
+                        Map.of("storage.engine", "rocksdb"))
+                .toCompletableFuture()
+                .get();
+        cluster.produce("moving", List.of("on rocksdb"));
+
+        cluster.failOver();
+
+        assertThat(cluster.read("moving")).containsExactly("0=on segment", "1=on rocksdb");
+        assertThat(cluster.partition("moving").generations().getLast().engine())
+                .isEqualTo("rocksdb");
+    }
+
+    @Test
+    void passiveNodesLeaveBindingsAndSharedGroupsAlone() throws Exception {
+        try (Connection connection = cluster.amqp()) {
+            Channel channel = connection.createChannel();
+            channel.exchangeDeclare("orders", "direct", true);
+            channel.queueDeclare("billing", true, false, false, null);
+            channel.queueBind("billing", "orders", "paid");
+        }
+        Mqtt5BlockingClient member = cluster.mqtt("member");
+        member.subscribeWith().topicFilter("$share/crew/jobs/#").qos(MqttQos.AT_LEAST_ONCE).send();
+        member.disconnect();
+        int passive = cluster.passive();
+        cluster.stop(passive);
+        cluster.start(passive);
+
+        cluster.failOver();
+
+        try (Connection connection = cluster.amqp()) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.basicPublish("orders", "paid", null, "order".getBytes(UTF_8));
+            channel.waitForConfirmsOrDie(60_000);
+            assertThat(channel.basicGet("billing", true).getBody())
+                    .asString(UTF_8)
+                    .isEqualTo("order");
+        }
+        Mqtt5BlockingClient publisher = cluster.mqtt("publisher");
+        publisher
+                .publishWith()
+                .topic("jobs/1")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload("job".getBytes(UTF_8))
+                .send();
+        publisher.disconnect();
+        assertThat(cluster.receive("member", 1)).containsExactly("job");
+    }
+
+    @Test
+    void commandsShowTheClusterOrNameTheActiveNode() {
+        cluster.awaitInSync();
+        int active = cluster.awaitActive();
+        int passive = cluster.passive();
+
+        assertThat(cluster.command(active, "cluster status"))
+                .containsPattern(active + " +127.0.0.1:\\d+ +active +yes")
+                .containsPattern(passive + " +127.0.0.1:\\d+ +passive +yes")
+                .doesNotContain("warning");
+        Await.until(
+                "the passive node knows the active one",
+                () ->
+                        cluster.command(passive, "topic list")
+                                .contains("run the command on node " + active));
+        assertThat(cluster.command(passive, "cluster status"))
+                .containsPattern(active + " +127.0.0.1:\\d+ +active");
+        assertThat(cluster.command(active, "plugin uninstall protocol-mqtt"))
+                .contains("not supported yet");
+        assertThat(cluster.command(active, "plugin stop storage-memory"))
+                .contains("not supported yet");
+    }
+
+    @Test
+    void aStoppedPluginStaysStoppedOnTheNextNodeUntilItIsStarted() throws Exception {
+        cluster.active().plugins().stop("protocol-mqtt");
+        cluster.failOver();
+        assertThatThrownBy(() -> cluster.active().port("mqtt")).hasMessageContaining("no listener");
+
+        cluster.active().plugins().start("protocol-mqtt");
+        cluster.failOver();
+        assertThat(cluster.active().port("mqtt")).isPositive();
+    }
+
+    @Test
+    void aBackupOfTheClusterRestoresAsASingleNode(@TempDir Path restored) throws Exception {
+        cluster.createTopic("saved", Map.of());
+        cluster.produce("saved", List.of("kept"));
+        int active = cluster.awaitActive();
+        Path backup = restored.resolve("backup");
+        cluster.command(active, "backup create " + backup);
+
+        var builder = EmbeddedCluster.builder(restored.resolve("data")).config("nodeId: " + active);
+        builder.restore(backup);
+
+        try (EmbeddedBroker single = builder.start()) {
+            assertThat(KafkaRead.all("127.0.0.1:" + single.port("kafka"), "saved"))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("kept");
+        }
+    }
+}

@@ -1,0 +1,54 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.BrokerProcess;
+import io.mortise.tests.process.ChildProcess;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+
+/** Follows what {@code mortise cluster local} prints, with kcat. */
+class ClusterLocalTest {
+    @Test
+    void thePrintedCommandsShowAFailover(@TempDir Path folder) throws Exception {
+        Path launcher = new BrokerProcess(folder.resolve("unused")).home().resolve("bin/mortise");
+        String environment =
+                "JAVA_HOME='%s' MORTISE_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'"
+                        .formatted(System.getProperty("java.home"));
+        String command =
+                "%s exec '%s' cluster local --dir '%s' --port %d"
+                        .formatted(environment, launcher, folder, FreePorts.range(60));
+        try (var local = ChildProcess.bash(command)) {
+            Matcher active = local.await("Node (\\d) is active. Kill it: (kill -9 \\d+)");
+            ChildProcess.run(local.await("echo hello .*").group());
+
+            ChildProcess.run(active.group(2));
+            String successor =
+                    local.await("Node ([^%s]) is active".formatted(active.group(1))).group(1);
+
+            assertThat(ChildProcess.run(local.await("kcat -C .*").group())).contains("hello");
+            String status =
+                    "%s '%s' cluster status --data '%s'"
+                            .formatted(
+                                    environment,
+                                    launcher,
+                                    folder.resolve("node" + successor + "/data"));
+            assertThat(ChildProcess.run(status))
+                    .anyMatch(line -> line.matches(successor + " .* active .*"));
+
+            List<ProcessHandle> nodes = local.process().descendants().toList();
+            local.process().toHandle().destroy();
+            local.exitCode();
+            assertThat(nodes).hasSizeGreaterThanOrEqualTo(2).noneMatch(ProcessHandle::isAlive);
+        }
+    }
+}

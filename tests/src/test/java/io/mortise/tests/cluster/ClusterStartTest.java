@@ -1,0 +1,100 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.RefusedException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Data directories and settings with which a node must not start. */
+class ClusterStartTest {
+    @TempDir private Path folder;
+
+    @Test
+    void theDirectoryOfASingleNodeIsRefusedAndLeftUntouched() throws Exception {
+        var cluster = new EmbeddedCluster(folder, "");
+        EmbeddedCluster.builder(cluster.data(0)).start().close();
+        Map<Path, Integer> before = contents(cluster.data(0));
+
+        assertThatThrownBy(() -> cluster.start(0))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("holds the data of a single node")
+                .hasMessageContaining("empty data directory");
+
+        assertThat(contents(cluster.data(0))).isEqualTo(before);
+    }
+
+    @Test
+    void theDirectoryOfAMemberIsRefusedWithoutTheSectionAndLeftUntouched() throws Exception {
+        var cluster = new EmbeddedCluster(folder, "");
+        cluster.start(0).close();
+        Map<Path, Integer> before = contents(cluster.data(0));
+
+        assertThatThrownBy(() -> EmbeddedCluster.builder(cluster.data(0)).start())
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("has no section 'cluster'");
+
+        assertThat(contents(cluster.data(0))).isEqualTo(before);
+        assertThat(cluster.data(0).resolve("meta.properties"))
+                .as("refused by earlier releases")
+                .content()
+                .contains("format.version=2");
+    }
+
+    private static Map<Path, Integer> contents(Path data) throws IOException {
+        Map<Path, Integer> hashes = new HashMap<>();
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.toList()) {
+                hashes.put(
+                        file,
+                        Files.isRegularFile(file) ? Arrays.hashCode(Files.readAllBytes(file)) : 0);
+            }
+        }
+        return hashes;
+    }
+
+    @Test
+    void checkAndStartRefuseAMissingKey() {
+        var builder =
+                EmbeddedCluster.builder(folder.resolve("data"))
+                        .config(
+                                "cluster: {peers: [0@127.0.0.1:1000, 1@127.0.0.1:1002,"
+                                        + " 2@127.0.0.1:1004], preview: true, key: absent.key}");
+
+        assertThatThrownBy(builder::check)
+                .hasMessageContaining("cluster.key")
+                .hasMessageContaining("mortise cluster key");
+        assertThatThrownBy(builder::start).hasMessageContaining("absent.key");
+        assertThatThrownBy(() -> builder.restore(folder.resolve("backup")))
+                .hasMessageContaining("restoring into a cluster is not supported yet");
+        assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void aNodeWithoutAMajorityServesNoClientsAndSaysWhy() throws Exception {
+        try (var cluster = new EmbeddedCluster(folder, "")) {
+            EmbeddedBroker alone = cluster.start(0);
+
+            assertThat(alone.isActive()).isFalse();
+            assertThat(alone.endpoints()).isEmpty();
+            assertThat(cluster.command(0, "cluster status"))
+                    .contains("no node is active", "node 1 is unreachable");
+            assertThat(cluster.command(0, "topic list"))
+                    .contains("no node of the cluster is active");
+        }
+    }
+}

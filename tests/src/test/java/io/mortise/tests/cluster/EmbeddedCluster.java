@@ -1,0 +1,301 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+
+import io.mortise.cli.Main;
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.KafkaRead;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Three members of a cluster in this JVM, for tests that need no kill or that inject faults. */
+final class EmbeddedCluster implements AutoCloseable {
+    static final List<Integer> NODES = List.of(0, 1, 2);
+
+    private static final List<String> PLUGINS =
+            List.of(
+                    "storage-segment",
+                    "storage-memory",
+                    "storage-rocksdb",
+                    "protocol-kafka",
+                    "protocol-mqtt",
+                    "protocol-amqp");
+
+    private final Path folder;
+    private final String config;
+    private final BiConsumer<Integer, EmbeddedBroker.Builder> customizer;
+    private final String peers;
+    private final List<Integer> kafkaPorts = NODES.stream().map(_ -> FreePorts.next()).toList();
+    private final Map<Integer, EmbeddedBroker> running = new TreeMap<>();
+
+    /** Prepares the nodes, with further sections of mortise.yaml. */
+    EmbeddedCluster(Path folder, String config) {
+        this(folder, config, (_, _) -> {});
+    }
+
+    /** Like the other constructor, and changes the builder of each node before it starts. */
+    EmbeddedCluster(
+            Path folder, String config, BiConsumer<Integer, EmbeddedBroker.Builder> customizer) {
+        this.folder = folder;
+        this.config = config;
+        this.customizer = customizer;
+        this.peers =
+                NODES.stream()
+                        .map(id -> id + "@127.0.0.1:" + FreePorts.range(2))
+                        .collect(Collectors.joining(", "));
+    }
+
+    EmbeddedCluster start() throws IOException, InterruptedException {
+        for (int id : NODES) {
+            start(id);
+        }
+        awaitActive();
+        return this;
+    }
+
+    EmbeddedBroker start(int id) throws IOException, InterruptedException {
+        // The long timeout avoids elections while other test JVMs take the processors.
+        String section =
+                "nodeId: %d\ncluster: {peers: [%s], preview: true, electionTimeoutMillis: 2000}\n"
+                        .formatted(id, peers);
+        EmbeddedBroker.Builder builder =
+                builder(data(id)).port("kafka", kafkaPorts.get(id)).config(section + config);
+        customizer.accept(id, builder);
+        EmbeddedBroker started = builder.start();
+        running.put(id, started);
+        return started;
+    }
+
+    /** Returns a builder with the plugins that the nodes run. */
+    static EmbeddedBroker.Builder builder(Path data) {
+        return EmbeddedBroker.builder(data).plugins(PLUGINS.toArray(String[]::new));
+    }
+
+    void stop(int id) {
+        requireNonNull(running.remove(id)).close();
+    }
+
+    Path data(int id) {
+        return folder.resolve("node" + id);
+    }
+
+    /** Waits until a node that matches is active, and returns its id. */
+    int awaitActive(IntPredicate wanted) {
+        var active = new AtomicInteger(-1);
+        Await.until(
+                "an active node",
+                () -> {
+                    running.forEach(
+                            (id, node) ->
+                                    active.set(
+                                            wanted.test(id) && node.isActive()
+                                                    ? id
+                                                    : active.get()));
+                    return active.get() >= 0;
+                });
+        return active.get();
+    }
+
+    int awaitActive() {
+        return awaitActive(_ -> true);
+    }
+
+    /** Returns the id of a node that is not active. */
+    int passive() {
+        return (awaitActive() + 1) % NODES.size();
+    }
+
+    EmbeddedBroker active() {
+        return requireNonNull(running.get(awaitActive()));
+    }
+
+    /** Waits until all nodes have caught up with the active one. */
+    void awaitInSync() {
+        Await.until("all nodes in sync", () -> active().broker().replicas().inSync().equals(NODES));
+    }
+
+    /** Stops the active node, waits for its successor, and starts it again. */
+    void failOver() throws IOException, InterruptedException {
+        awaitInSync();
+        int before = awaitActive();
+        stop(before);
+        awaitActive();
+        start(before);
+    }
+
+    /** Makes a node active. While the third node is down and lacks entries, no other can win. */
+    void failOverTo(int id) throws Exception {
+        awaitInSync();
+        int before = awaitActive();
+        if (before != id) {
+            int third = 3 - before - id;
+            stop(third);
+            createTopic("filler-" + System.nanoTime(), Map.of());
+            stop(before);
+            start(third);
+            awaitActive(active -> active == id);
+            start(before);
+        }
+    }
+
+    /** Returns the first partition of a topic on the active node. */
+    Partition partition(String topic) {
+        return requireNonNull(
+                requireNonNull(active().broker().topics().find(TenantId.DEFAULT, topic))
+                        .partition(0));
+    }
+
+    String bootstrap() {
+        return kafkaPorts.stream()
+                .map(port -> "127.0.0.1:" + port)
+                .collect(Collectors.joining(","));
+    }
+
+    Admin admin() {
+        return Admin.create(Map.of("bootstrap.servers", bootstrap(), "enable.metrics.push", false));
+    }
+
+    void createTopic(String name, Map<String, String> configs)
+            throws ExecutionException, InterruptedException {
+        try (Admin admin = admin()) {
+            admin.createTopics(List.of(new NewTopic(name, 1, (short) 3).configs(configs)))
+                    .all()
+                    .get();
+        }
+    }
+
+    KafkaProducer<String, String> producer(Map<String, ?> settings) {
+        Map<String, Object> all = new HashMap<>(settings);
+        all.put("bootstrap.servers", bootstrap());
+        all.put("enable.metrics.push", false);
+        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+    }
+
+    /** Produces records without keys, and waits for their acknowledgements. */
+    void produce(String topic, List<String> values)
+            throws ExecutionException, InterruptedException {
+        try (var producer =
+                producer(Map.of("max.request.size", 32 << 20, "buffer.memory", 64 << 20))) {
+            List<Future<?>> results = new ArrayList<>();
+            values.forEach(value -> results.add(producer.send(new ProducerRecord<>(topic, value))));
+            for (Future<?> result : results) {
+                result.get();
+            }
+        }
+    }
+
+    /** Returns the records of a topic as {@code offset=value}. */
+    List<String> read(String topic) {
+        return KafkaRead.all(bootstrap(), topic).stream()
+                .map(it -> it.offset() + "=" + it.value())
+                .toList();
+    }
+
+    /** Connects a client with a persistent session to the active node. */
+    Mqtt5BlockingClient mqtt(String id) {
+        Mqtt5BlockingClient client = mqttClient(id);
+        connect(client);
+        return client;
+    }
+
+    private Mqtt5BlockingClient mqttClient(String id) {
+        return Mqtt5Client.builder()
+                .identifier(id)
+                .serverHost("127.0.0.1")
+                .serverPort(active().port("mqtt"))
+                .buildBlocking();
+    }
+
+    private static void connect(Mqtt5BlockingClient client) {
+        client.connectWith().cleanStart(false).noSessionExpiry().send();
+    }
+
+    /** Resumes a session, and returns the payloads of its next messages. */
+    List<String> receive(String id, int count) throws InterruptedException {
+        Mqtt5BlockingClient client = mqttClient(id);
+        List<String> payloads = new ArrayList<>();
+        try (var inbox = client.publishes(MqttGlobalPublishFilter.ALL)) {
+            connect(client);
+            while (payloads.size() < count) {
+                payloads.add(
+                        new String(
+                                inbox.receive(60, TimeUnit.SECONDS)
+                                        .orElseThrow()
+                                        .getPayloadAsBytes(),
+                                UTF_8));
+            }
+            client.disconnect();
+        }
+        return payloads;
+    }
+
+    Connection amqp() throws Exception {
+        var factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(active().port("amqp"));
+        factory.setAutomaticRecoveryEnabled(false);
+        return factory.newConnection();
+    }
+
+    /** Runs the command line against a node, and returns its output and its errors. */
+    String command(int id, String line) {
+        List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
+        words.addAll(List.of("--data", data(id).toString()));
+        var output = new StringWriter();
+        var writer = new PrintWriter(output, true);
+        Main.run(writer, writer, words.toArray(String[]::new));
+        return output.toString();
+    }
+
+    /** Returns the size of the files in a folder of a node . */
+    long bytes(int id, String below) {
+        try (Stream<Path> files = Files.walk(data(id).resolve(below))) {
+            return files.mapToLong(it -> it.toFile().isFile() ? it.toFile().length() : 0).sum();
+        } catch (IOException | UncheckedIOException deletedMeanwhile) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(running.keySet()).forEach(this::stop);
+    }
+}

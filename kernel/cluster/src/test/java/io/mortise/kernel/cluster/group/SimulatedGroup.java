@@ -1,0 +1,325 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.cluster.group;
+
+import io.mortise.kernel.cluster.group.GroupLog.Position;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A Raft group for simulations. It is one list of entries, and a random generator makes the choices
+ * that the contract of {@link GroupLog} leaves open: when entries commit, which uncommitted entries
+ * survive an election, who leads, when a deposed leader learns of it, how far followers lag, and
+ * how much is purged. Listeners are called only within {@link #step}. Not thread-safe.
+ */
+public final class SimulatedGroup {
+    private static final int MAX_NOTICE_STEPS = 60;
+
+    /** An entry, whose data is null if it is the one with which a leader begins its term. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Entry(long term, byte @Nullable [] data) {}
+
+    /** The state of a member that survives its restarts. */
+    private static final class Member {
+        final int nodeId;
+        long firstIndex;
+        long commitIndex = -1;
+        boolean isolated;
+        @Nullable Session session;
+
+        Member(int nodeId) {
+            this.nodeId = nodeId;
+        }
+    }
+
+    private final RandomGenerator random;
+    private final List<Member> members = new ArrayList<>();
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** Proposals of deposed leaders that a later leader will append. */
+    private final List<byte[]> lateProposals = new ArrayList<>();
+
+    private long term;
+    private long commitIndex = -1;
+    private @Nullable Session leader;
+
+    /** The member that has handed its leadership over and does not stand in the next election. */
+    private @Nullable Member resigned;
+
+    private boolean lossy;
+
+    /** Creates a group whose members have the node ids from 0 to {@code size - 1}. */
+    public SimulatedGroup(int size, RandomGenerator random) {
+        this.random = random;
+        for (int nodeId = 0; nodeId < size; nodeId++) {
+            members.add(new Member(nodeId));
+        }
+    }
+
+    /** Returns a new log of a member, which is not started yet. */
+    public GroupLog newLog(int nodeId) {
+        return new Session(members.get(nodeId));
+    }
+
+    /** Sets whether proposals are sometimes dropped, or appended in a later term. */
+    public void setLossy(boolean enabled) {
+        lossy = enabled;
+    }
+
+    /** Cuts a member off from the others, or reconnects it. */
+    public void setIsolated(int nodeId, boolean isolated) {
+        members.get(nodeId).isolated = isolated;
+        deposeWithoutMajority();
+    }
+
+    /** Ends the current leadership. The leader learns of it some steps later. */
+    public void depose() {
+        leader = null;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    public long commitIndex() {
+        return commitIndex;
+    }
+
+    /** Returns the index of the oldest entry that a member has not purged. */
+    public long firstIndex(int nodeId) {
+        return members.get(nodeId).firstIndex;
+    }
+
+    /** Performs one of the possible events. Returns false if there is none. */
+    public boolean step() {
+        List<BooleanSupplier> events = new ArrayList<>();
+        events.add(this::elect);
+        events.add(this::commit);
+        events.add(this::appendLateProposal);
+        for (Member member : members) {
+            Session session = member.session;
+            if (session != null) {
+                events.add(session::replicate);
+                events.add(session::applyNext);
+                events.add(session::noticeEnd);
+            }
+        }
+        while (!events.isEmpty()) {
+            if (events.remove(random.nextInt(events.size())).getAsBoolean()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<Session> connected() {
+        List<Session> connected = new ArrayList<>();
+        for (Member member : members) {
+            if (member.session != null && !member.isolated) {
+                connected.add(member.session);
+            }
+        }
+        return connected;
+    }
+
+    private boolean hasMajority() {
+        return connected().size() > members.size() / 2;
+    }
+
+    private void deposeWithoutMajority() {
+        if (leader != null && !(hasMajority() && connected().contains(leader))) {
+            depose();
+        }
+    }
+
+    private boolean elect() {
+        if (leader != null || !hasMajority()) {
+            return false;
+        }
+        List<Session> candidates = connected();
+        candidates.removeIf(it -> it.member.equals(resigned));
+        resigned = null;
+        int survivingEnd = random.nextInt((int) commitIndex + 1, entries.size() + 1);
+        List<Entry> lost = entries.subList(survivingEnd, entries.size());
+        for (Entry entry : lost) {
+            if (entry.data() != null) {
+                maybeDeliverLate(entry.data());
+            }
+        }
+        lost.clear();
+        term += 1 + random.nextInt(2);
+        entries.add(new Entry(term, null));
+        Session winner = candidates.get(random.nextInt(candidates.size()));
+        winner.wonTerm = term;
+        leader = winner;
+        return true;
+    }
+
+    private void maybeDeliverLate(byte[] proposal) {
+        if (lossy && random.nextInt(3) == 0) {
+            lateProposals.add(proposal);
+        }
+    }
+
+    private boolean appendLateProposal() {
+        if (leader == null || lateProposals.isEmpty()) {
+            return false;
+        }
+        entries.add(new Entry(term, lateProposals.removeFirst()));
+        return true;
+    }
+
+    private boolean commit() {
+        long lastIndex = entries.size() - 1L;
+        if (leader == null || commitIndex == lastIndex) {
+            return false;
+        }
+        commitIndex = random.nextLong(commitIndex + 1, lastIndex + 1);
+        return true;
+    }
+
+    /** A member's log from one start until it is closed. */
+    private final class Session implements GroupLog {
+        private final Member member;
+        private @Nullable Listener listener;
+        private long nextIndex;
+
+        /** The last term whose election this session has won, or -1. */
+        private long wonTerm = -1;
+
+        /** The term that was passed to {@link Listener#elected}, or -1. */
+        private long reportedTerm = -1;
+
+        private boolean droppedProposal;
+
+        /** The number of steps until the end of the leadership is reported; -1 after that. */
+        private int noticeSteps = random.nextInt(MAX_NOTICE_STEPS);
+
+        Session(Member member) {
+            this.member = member;
+        }
+
+        @Override
+        public void start(Position applied, Listener newListener) throws IOException {
+            if (member.session != null) {
+                throw new IllegalStateException("node " + member.nodeId + " has joined already");
+            }
+            if (applied.index() + 1 < member.firstIndex) {
+                throw new IOException("its log lacks entry " + (applied.index() + 1));
+            }
+            if (applied.index() > member.commitIndex) {
+                throw new IOException("its log ends before its checkpoint");
+            }
+            listener = newListener;
+            nextIndex = applied.index() + 1;
+            member.session = this;
+        }
+
+        private boolean leadsReportedTerm() {
+            return equals(leader) && term == reportedTerm;
+        }
+
+        @Override
+        public void propose(byte[] entry) {
+            if (reportedTerm < 0 || entry.length > MAX_ENTRY_BYTES) {
+                throw new IllegalStateException("the proposal violates the contract");
+            }
+            if (!leadsReportedTerm()) {
+                maybeDeliverLate(entry);
+            } else if (lossy && random.nextInt(100) == 0) {
+                droppedProposal = true;
+            } else {
+                entries.add(new Entry(term, entry));
+            }
+        }
+
+        boolean replicate() {
+            if (member.isolated || member.commitIndex == commitIndex) {
+                return false;
+            }
+            member.commitIndex = random.nextLong(member.commitIndex + 1, commitIndex + 1);
+            return true;
+        }
+
+        boolean applyNext() {
+            if (listener == null || nextIndex > member.commitIndex) {
+                return false;
+            }
+            Entry entry = entries.get((int) nextIndex);
+            byte[] data = entry.data();
+            if (data != null) {
+                var position = new Position(entry.term(), nextIndex);
+                if (!listener.apply(position, ByteBuffer.wrap(data).asReadOnlyBuffer())) {
+                    return false;
+                }
+            } else if (entry.term() == wonTerm && reportedTerm < 0) {
+                reportedTerm = wonTerm;
+                listener.elected(wonTerm);
+            }
+            nextIndex++;
+            return true;
+        }
+
+        boolean noticeEnd() {
+            boolean over = reportedTerm >= 0 && (droppedProposal || !leadsReportedTerm());
+            if (listener == null || !over || noticeSteps < 0) {
+                return false;
+            }
+            if (--noticeSteps < 0) {
+                listener.ended("it lost the leadership of term " + reportedTerm);
+            }
+            return true;
+        }
+
+        @Override
+        public void purge(Position checkpoint) {
+            long limit = checkpoint.index();
+            for (Member other : members) {
+                limit = Math.min(limit, other.commitIndex);
+            }
+            if (limit >= member.firstIndex) {
+                member.firstIndex =
+                        random.nextBoolean()
+                                ? limit + 1
+                                : random.nextLong(member.firstIndex, limit + 1);
+            }
+        }
+
+        @Override
+        public void transferLeadership() {
+            if (equals(leader)) {
+                resigned = member;
+                depose();
+            }
+        }
+
+        @Override
+        public GroupStatus status() {
+            if (listener == null) {
+                return GroupStatus.UNKNOWN;
+            }
+            Map<Integer, Long> commitIndexes = new HashMap<>();
+            members.forEach(it -> commitIndexes.put(it.nodeId, it.commitIndex));
+            int leaderId = leader == null ? -1 : leader.member.nodeId;
+            return new GroupStatus(leaderId, term, member.firstIndex, commitIndexes);
+        }
+
+        @Override
+        public void close() {
+            listener = null;
+            if (equals(member.session)) {
+                member.session = null;
+                deposeWithoutMajority();
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.cluster.group;
+
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+final class SimulatedGroupTest extends GroupLogSuite {
+    private final SimulatedGroup group = new SimulatedGroup(SIZE, new SplittableRandom(1));
+
+    SimulatedGroupTest() {
+        group.setLossy(true);
+    }
+
+    @Override
+    protected GroupLog newLog(int nodeId) {
+        return group.newLog(nodeId);
+    }
+
+    @Override
+    protected void runUntil(String what, BooleanSupplier condition) {
+        for (int steps = 0; !condition.getAsBoolean(); steps++) {
+            if (steps == 10_000) {
+                throw new AssertionError("never happened: " + what);
+            }
+            group.step();
+        }
+    }
+}

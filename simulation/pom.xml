@@ -15,7 +15,7 @@
 
     <artifactId>mortise-simulation</artifactId>
     <name>Mortise simulation</name>
-    <description>Topics, partitions and the segment engine on one thread, from a seed.</description>
+    <description>One broker or a cluster of three on one thread, from a seed.</description>
 
     <dependencies>
         <dependency>
@@ -32,6 +32,17 @@
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-storage-segment</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-memory</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-cluster</artifactId>
+            <type>test-jar</type>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -64,6 +64,12 @@ final class Batches {
         return batch;
     }
 
+    /** Marks a batch as part of a transaction. Call {@link #by} afterwards. */
+    static ByteBuf transactional(ByteBuf batch) {
+        int attributes = batch.getShort(BatchHeader.ATTRIBUTES);
+        return batch.setShort(BatchHeader.ATTRIBUTES, attributes | BatchHeader.TRANSACTIONAL);
+    }
+
     /** The checksum that the batch at {@code at} should have. */
     static int crc(ByteBuffer batches, int at) {
         var crc = new CRC32C();

@@ -38,8 +38,8 @@ import java.util.random.RandomGenerator;
  * segment engine. Its tasks run only within {@link #runOne}.
  */
 final class Life {
-    /** So small that few batches meet every limit. */
-    private static final Map<String, String> SMALL =
+    /** Settings of the segment engine whose limits a few batches reach. */
+    static final Map<String, String> SEGMENT_SETTINGS =
             Map.of(
                     "commitFileBytes", "20000",
                     "commitLogBytes", "50000",
@@ -48,13 +48,13 @@ final class Life {
                     "stagingBytes", "20000",
                     "checkpointSeconds", "30");
 
-    private static final PartitionOptions OPTIONS =
+    static final PartitionOptions OPTIONS =
             PartitionOptions.defaults()
                     .withRing(96 << 10, 48 << 10)
                     .withSnapshotBytes(3_000)
                     .withIntervals(86_400_000_000L, 10_000_000_000L, 4_000_000_000L);
 
-    private static final long METADATA_SNAPSHOT_BYTES = 2_000;
+    static final long METADATA_SNAPSHOT_BYTES = 2_000;
     private static final int MAX_TURNS = 100_000;
 
     final SeededScheduler scheduler;
@@ -124,7 +124,7 @@ final class Life {
                     .register(
                             new SegmentStorageProvider(),
                             new TestStorageContext(
-                                    engine, SMALL, clock, scheduler, random, metrics));
+                                    engine, SEGMENT_SETTINGS, clock, scheduler, random, metrics));
             topics = new BrokerTopics(metadata, TopicPolicy.DEFAULT, logs, logs, 1, random);
         } catch (IOException | RuntimeException e) {
             die();

@@ -102,7 +102,7 @@ final class LogWatch extends Handler {
     }
 
     /** Whether it was thrown though no disk failed and nobody was refused. */
-    private static boolean isDefect(@Nullable Throwable thrown) {
+    static boolean isDefect(@Nullable Throwable thrown) {
         return switch (thrown) {
             case null -> false;
             case IOException _, RefusedException _, UncheckedIOException _ -> false;

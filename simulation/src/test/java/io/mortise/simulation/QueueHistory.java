@@ -284,7 +284,7 @@ final class QueueHistory {
         trace.note("started", lives, 0, "broker");
     }
 
-    private static final class NothingRetained implements RetainedSink {
+    static final class NothingRetained implements RetainedSink {
         @Override
         public Lock placing() {
             throw new UnsupportedOperationException();

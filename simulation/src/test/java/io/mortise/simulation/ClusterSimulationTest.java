@@ -1,0 +1,112 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.mortise.simulation.ClusterRun.Event;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.LongStream;
+
+/**
+ * Runs cluster simulations with consecutive seeds, many more with {@code -Dmortise.deep=true}.
+ * {@code -Dcluster.seed=N} repeats one run and prints its full trace.
+ */
+final class ClusterSimulationTest {
+    private static final int CI_SEEDS = 150;
+    private static final int DEEP_SEEDS = 10_000;
+
+    @Test
+    void clusterKeepsItsGuarantees() {
+        int seeds = Boolean.getBoolean("mortise.deep") ? DEEP_SEEDS : CI_SEEDS;
+        Map<Event, Long> counts = runSeeds(seeds);
+
+        System.out.println(seeds + " cluster runs: " + counts);
+        for (Event event : Event.values()) {
+            assertThat(counts.get(event)).as("%s", event).isGreaterThan(seeds / 4);
+        }
+    }
+
+    @Test
+    void findsAWriteBeforeTheCommit() {
+        assertFound(PlantedDefect.WRITE_BEFORE_COMMIT, "a new leader lacks committed records");
+    }
+
+    @Test
+    void findsAnEarlyCheckpoint() {
+        assertFound(
+                PlantedDefect.EARLY_CHECKPOINT, "but the cluster has committed it up to offset");
+    }
+
+    @Test
+    void findsAnEntryOfAnOldTerm() {
+        assertFound(PlantedDefect.ENTRY_OF_OLD_TERM, "cannot apply the committed batch");
+    }
+
+    /** Requires the defect's own symptom, so that a side effect of planting it does not count. */
+    private static void assertFound(PlantedDefect defect, String symptom) {
+        boolean found =
+                LongStream.range(0, CI_SEEDS)
+                        .mapToObj(seed -> catchThrowable(() -> run(seed, defect, false)))
+                        .anyMatch(
+                                failure ->
+                                        failure != null
+                                                && failure.getCause() instanceof Violation violation
+                                                && violation.toString().contains(symptom));
+        assertThat(found).as("a seed fails with '%s'", symptom).isTrue();
+    }
+
+    @Test
+    void sameSeedRepeatsTheRun() {
+        for (long seed = 0; seed < 5; seed++) {
+            assertThat(hash(seed)).as("seed %d", seed).isEqualTo(hash(seed));
+        }
+        assertThat(hash(0)).isNotEqualTo(hash(1));
+    }
+
+    private static long hash(long seed) {
+        return run(seed, PlantedDefect.NONE, false).trace.hash();
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "cluster.seed", matches = "\\d+")
+    void oneSeed() {
+        ClusterRun run = run(Long.getLong("cluster.seed"), PlantedDefect.NONE, true);
+
+        System.out.println(run.trace.text());
+        assertThat(run.counts()).containsKey(Event.FAILOVER);
+    }
+
+    private static Map<Event, Long> runSeeds(int seeds) {
+        Map<Event, Long> totals = new EnumMap<>(Event.class);
+        for (long seed = 0; seed < seeds; seed++) {
+            run(seed, PlantedDefect.NONE, false)
+                    .counts()
+                    .forEach((it, n) -> totals.merge(it, n, Long::sum));
+        }
+        return totals;
+    }
+
+    static ClusterRun run(long seed, PlantedDefect defect, boolean fullTrace) {
+        var run = new ClusterRun(seed, defect, fullTrace);
+        try {
+            LogWatch.over(
+                    watch -> {
+                        watch.listen(run::logged);
+                        run.run();
+                    });
+            return run;
+        } catch (RuntimeException | Error e) {
+            throw new AssertionError(
+                    "seed %d (-Dcluster.seed=%d shows all): %s%n%s"
+                            .formatted(seed, seed, e, run.trace.text()),
+                    e);
+        }
+    }
+}

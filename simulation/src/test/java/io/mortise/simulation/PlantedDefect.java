@@ -1,0 +1,218 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.simulation;
+
+import io.mortise.kernel.cluster.group.GroupLog;
+import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.spi.storage.StorageEngine;
+import io.mortise.spi.storage.StorageEngineProvider;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** A defect that the cluster simulation must find. Each wraps a dependency of the real code. */
+enum PlantedDefect {
+    NONE,
+
+    /** The leader applies its entries when it proposes them, and so writes them uncommitted. */
+    WRITE_BEFORE_COMMIT {
+        @Override
+        GroupLog wrap(GroupLog log) {
+            return new ApplyingAtProposal(log);
+        }
+    },
+
+    /**
+     * The engine ignores the writer's force, so a checkpoint covers records that are not forced.
+     */
+    EARLY_CHECKPOINT {
+        @Override
+        StorageEngineProvider wrap(StorageEngineProvider provider) {
+            return intercept(
+                    StorageEngineProvider.class,
+                    provider,
+                    "open",
+                    engine -> withoutForce((StorageEngine) engine));
+        }
+    },
+
+    /** A deposed leader's entry that commits in a later term counts as the next of that term. */
+    ENTRY_OF_OLD_TERM {
+        @Override
+        GroupLog wrap(GroupLog log) {
+            return new AcceptingOldTerms(log);
+        }
+    };
+
+    GroupLog wrap(GroupLog log) {
+        return log;
+    }
+
+    StorageEngineProvider wrap(StorageEngineProvider provider) {
+        return provider;
+    }
+
+    private static StorageEngine withoutForce(StorageEngine engine) {
+        return proxy(
+                StorageEngine.class,
+                engine,
+                (_, method, arguments) ->
+                        method.getName().equals("force") ? null : method.invoke(engine, arguments));
+    }
+
+    /** Returns a proxy that transforms the result of one method. */
+    private static <T> T intercept(
+            Class<T> type, T target, String name, Function<Object, Object> transform) {
+        return proxy(
+                type,
+                target,
+                (_, method, arguments) -> {
+                    Object result = method.invoke(target, arguments);
+                    return method.getName().equals(name) ? transform.apply(result) : result;
+                });
+    }
+
+    /** Returns a proxy with all interfaces of the target, since they declare optional abilities. */
+    private static <T> T proxy(Class<T> type, T target, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        target.getClass().getInterfaces(),
+                        (proxy, method, arguments) -> {
+                            try {
+                                return handler.invoke(proxy, method, arguments);
+                            } catch (InvocationTargetException e) {
+                                throw e.getCause();
+                            }
+                        }));
+    }
+
+    /** Forwards all calls to a log, and all its events to the listener. */
+    private static class ForwardingLog implements GroupLog, GroupLog.Listener {
+        private final GroupLog log;
+        private @Nullable Listener listener;
+
+        ForwardingLog(GroupLog log) {
+            this.log = log;
+        }
+
+        @Override
+        public void start(Position applied, Listener target) throws IOException {
+            listener = target;
+            log.start(applied, this);
+        }
+
+        @Override
+        public void propose(byte[] entry) {
+            log.propose(entry);
+        }
+
+        @Override
+        public void purge(Position checkpoint) {
+            log.purge(checkpoint);
+        }
+
+        @Override
+        public void transferLeadership() {
+            log.transferLeadership();
+        }
+
+        @Override
+        public GroupStatus status() {
+            return log.status();
+        }
+
+        @Override
+        public void close() throws IOException {
+            log.close();
+        }
+
+        @Override
+        public boolean apply(Position position, ByteBuffer entry) {
+            return Objects.requireNonNull(listener).apply(position, entry);
+        }
+
+        @Override
+        public void elected(long term) {
+            Objects.requireNonNull(listener).elected(term);
+        }
+
+        @Override
+        public void ended(String why) {
+            Objects.requireNonNull(listener).ended(why);
+        }
+    }
+
+    private static final class ApplyingAtProposal extends ForwardingLog {
+        private long term = -1;
+        private long lastIndex = -1;
+
+        ApplyingAtProposal(GroupLog log) {
+            super(log);
+        }
+
+        @Override
+        public void start(Position applied, Listener target) throws IOException {
+            lastIndex = applied.index();
+            super.start(applied, target);
+        }
+
+        @Override
+        public void elected(long wonTerm) {
+            term = wonTerm;
+            super.elected(wonTerm);
+        }
+
+        @Override
+        public void propose(byte[] entry) {
+            super.propose(entry);
+            if (!super.apply(new Position(term, lastIndex), ByteBuffer.wrap(entry))) {
+                ended("a log is not ready");
+            }
+        }
+
+        @Override
+        public boolean apply(Position position, ByteBuffer entry) {
+            if (position.term() != term && !super.apply(position, entry)) {
+                return false;
+            }
+            lastIndex = position.index();
+            return true;
+        }
+    }
+
+    private static final class AcceptingOldTerms extends ForwardingLog {
+        // The positions of two fields in an entry's header.
+        private static final int TERM = 1;
+        private static final int SEQUENCE = TERM + Long.BYTES;
+
+        private long term = -1;
+        private long nextSequence;
+
+        AcceptingOldTerms(GroupLog log) {
+            super(log);
+        }
+
+        @Override
+        public boolean apply(Position position, ByteBuffer entry) {
+            ByteBuffer copy = ByteBuffer.allocate(entry.remaining()).put(entry.duplicate()).flip();
+            if (copy.getLong(TERM) < position.term()) {
+                copy.putLong(TERM, position.term());
+                copy.putLong(SEQUENCE, position.term() == term ? nextSequence : 0);
+            }
+            if (!super.apply(position, copy)) {
+                return false;
+            }
+            term = position.term();
+            nextSequence = copy.getLong(SEQUENCE) + 1;
+            return true;
+        }
+    }
+}

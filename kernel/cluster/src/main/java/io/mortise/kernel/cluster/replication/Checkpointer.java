@@ -44,6 +44,9 @@ final class Checkpointer {
         this.replicas = replicas;
         this.options = options;
         this.clock = clock;
+        // An earlier opening may have renamed the file without forcing that. The group's log is
+        // purged up to the checkpoint that is read here, so a power loss must not undo it.
+        files.forceDirectory("");
         ByteBuffer body = file.read();
         this.written = body == null ? Checkpoint.NONE : Checkpoint.decode(body);
         this.notedNanos = clock.nanoTime();

@@ -6,12 +6,19 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+
 import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.ForwardingFileLayer;
 import io.mortise.tests.smoke.FailingFiles;
+import io.mortise.tests.smoke.LogLines;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -29,11 +36,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Full, failing and lost disks of single members. */
 class ClusterDiskTest {
@@ -115,7 +124,7 @@ class ClusterDiskTest {
         cluster.produce("data", List.of("third"));
 
         failing.get(broken).set(false);
-        cluster.failOverTo(broken);
+        cluster.elect(broken, () -> cluster.awaitActive(id -> id == broken));
 
         assertThat(cluster.read("data")).containsExactly("0=first", "1=second", "2=third");
     }
@@ -144,6 +153,67 @@ class ClusterDiskTest {
         cluster.start(damaged);
         cluster.awaitInSync();
         assertThat(cluster.read("data")).containsExactly("0=first");
+    }
+
+    @Test
+    void damageOnTheActiveNodeResetsNoSessionInTheCluster() throws Exception {
+        int damaged = cluster.awaitActive();
+        Mqtt5BlockingClient sleeper = cluster.mqtt("sleeper");
+        sleeper.subscribeWith()
+                .topicFilter("news/damaged-subscription")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .send();
+        sleeper.subscribeWith().topicFilter("news/other").qos(MqttQos.AT_LEAST_ONCE).send();
+        sleeper.disconnect();
+        cluster.awaitInSync();
+        cluster.stop(damaged);
+        assertThat(corrupt(cluster.data(damaged).resolve("logs/segment"), "damaged-subscription"))
+                .isPositive();
+        cluster.start(damaged);
+
+        try (var log = new LogLines("io.mortise.kernel.broker.MemberSupervisor")) {
+            cluster.elect(
+                    damaged,
+                    () ->
+                            log.await(
+                                    "another node may have an intact copy of topic"
+                                            + " '__mortise_sessions'"));
+        }
+
+        int active = cluster.awaitActive(id -> id != damaged);
+        Mqtt5BlockingClient publisher = cluster.mqtt("publisher");
+        publisher
+                .publishWith()
+                .topic("news/damaged-subscription")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload("kept".getBytes(UTF_8))
+                .send();
+        publisher.disconnect();
+        assertThat(cluster.receive("sleeper", 1)).containsExactly("kept");
+        Await.until(
+                "a warning",
+                () ->
+                        cluster.command(active, "cluster status")
+                                .contains(
+                                        "node " + damaged + " leaves clients to the other nodes"));
+    }
+
+    /** Changes every copy of a text in the files below a folder, and returns their number. */
+    private static int corrupt(Path folder, String text) throws IOException {
+        int changed = 0;
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                String contents = Files.readString(file, ISO_8859_1);
+                if (contents.contains(text)) {
+                    Files.writeString(
+                            file,
+                            contents.replace(text, text.toUpperCase(Locale.ROOT)),
+                            ISO_8859_1);
+                    changed++;
+                }
+            }
+        }
+        return changed;
     }
 
     private boolean hasCheckpointed(int id) {

@@ -233,6 +233,19 @@ class ClusterFeaturesTest {
     }
 
     @Test
+    void peerAddressesMayChange() throws Exception {
+        cluster.createTopic("moved", Map.of());
+        cluster.produce("moved", List.of("before"));
+        cluster.close();
+
+        cluster.choosePeerPorts();
+        cluster.start().failOver();
+
+        cluster.produce("moved", List.of("after"));
+        assertThat(cluster.read("moved")).containsExactly("0=before", "1=after");
+    }
+
+    @Test
     void commandsShowTheClusterOrNameTheActiveNode() {
         cluster.awaitInSync();
         int active = cluster.awaitActive();

@@ -9,6 +9,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.process.KafkaRead;
 
@@ -27,6 +28,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The disks of all three nodes stay bounded, and what was deleted stays deleted after a failover.
@@ -101,6 +103,34 @@ class ClusterRetentionTest {
         cluster.start(); // from the checkpoints, because the first entries are gone
         assertThat(cluster.partition("bulk").logStartOffset()).isGreaterThanOrEqualTo(start);
         assertThat(KafkaRead.all(cluster.bootstrap(), "bulk").getLast().offset()).isEqualTo(319);
+    }
+
+    @Test
+    void followersKeepWhatAHoldOnTheLeaderProtects() throws Exception {
+        cluster.createTopic("held", Map.of("retention.bytes", "1"));
+        cluster.createTopic("marker", Map.of("retention.bytes", "1"));
+        try (var _ =
+                cluster.partition("held")
+                        .hold(
+                                0,
+                                RetentionHold.Policy.PIN,
+                                (_, _, _) -> CompletableFuture.completedFuture(null))) {
+            produceMegabytes("held", 12);
+            for (int pass = 0; pass < 3; pass++) {
+                long end = cluster.partition("marker").logEndOffset();
+                produceMegabytes("marker", 2);
+                Await.until(
+                        "a pass of retention",
+                        () -> cluster.partition("marker").logStartOffset() > end);
+            }
+
+            for (int node : EmbeddedCluster.NODES) {
+                Await.until(
+                        "all records on node " + node,
+                        () -> cluster.bytes(node, "logs/segment/extents") > 12 * MEGABYTE);
+            }
+        }
+        awaitSmallerThan(8 * MEGABYTE);
     }
 
     @Test

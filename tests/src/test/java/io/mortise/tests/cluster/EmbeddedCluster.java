@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +63,7 @@ final class EmbeddedCluster implements AutoCloseable {
     private final Path folder;
     private final String config;
     private final BiConsumer<Integer, EmbeddedBroker.Builder> customizer;
-    private final String peers;
+    private String peers = "";
     private final List<Integer> kafkaPorts = NODES.stream().map(_ -> FreePorts.next()).toList();
     private final Map<Integer, EmbeddedBroker> running = new TreeMap<>();
 
@@ -77,7 +78,12 @@ final class EmbeddedCluster implements AutoCloseable {
         this.folder = folder;
         this.config = config;
         this.customizer = customizer;
-        this.peers =
+        choosePeerPorts();
+    }
+
+    /** Gives the nodes that start from now on new ports in {@code cluster.peers}. */
+    void choosePeerPorts() {
+        peers =
                 NODES.stream()
                         .map(id -> id + "@127.0.0.1:" + FreePorts.range(2))
                         .collect(Collectors.joining(", "));
@@ -161,8 +167,12 @@ final class EmbeddedCluster implements AutoCloseable {
         start(before);
     }
 
-    /** Makes a node active. While the third node is down and lacks entries, no other can win. */
-    void failOverTo(int id) throws Exception {
+    /**
+     * Makes a node win an election. It runs with only the third node, which lacks entries.
+     *
+     * @param outcome waits for the result, before the previous leader starts again
+     */
+    void elect(int id, Callable<?> outcome) throws Exception {
         awaitInSync();
         int before = awaitActive();
         if (before != id) {
@@ -171,7 +181,7 @@ final class EmbeddedCluster implements AutoCloseable {
             createTopic("filler-" + System.nanoTime(), Map.of());
             stop(before);
             start(third);
-            awaitActive(active -> active == id);
+            outcome.call();
             start(before);
         }
     }

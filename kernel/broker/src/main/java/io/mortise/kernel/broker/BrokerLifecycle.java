@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.KnownDamage;
 import io.mortise.kernel.cluster.NodeDescription;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.peer.ClusterKey;
@@ -96,6 +97,14 @@ final class BrokerLifecycle implements AutoCloseable {
     private volatile @Nullable BrokerTopics topics;
     private volatile @Nullable ActiveServices active;
 
+    /**
+     * Connects one opening of a cluster's member to its supervisor.
+     *
+     * @param roles is notified of the member's role
+     * @param damage is shared by all openings
+     */
+    record Supervision(Replicator.Listener roles, KnownDamage damage) {}
+
     /** Starts a single node. */
     static BrokerLifecycle startSingleNode(BrokerOptions options)
             throws IOException, InterruptedException {
@@ -112,9 +121,9 @@ final class BrokerLifecycle implements AutoCloseable {
     /**
      * Opens a node without serving clients.
      *
-     * @param roles is notified of the role of a cluster's member; null for a single node
+     * @param supervision null for a single node
      */
-    BrokerLifecycle(BrokerOptions options, Replicator.@Nullable Listener roles)
+    BrokerLifecycle(BrokerOptions options, @Nullable Supervision supervision)
             throws IOException, InterruptedException {
         this.options = options;
         this.clock = options.clock();
@@ -128,7 +137,7 @@ final class BrokerLifecycle implements AutoCloseable {
             this.metrics = closings.add(new BrokerMetrics(), BrokerMetrics::close);
             ProcessMetrics.register(metrics.kernel());
             this.memory = closings.add(openMemory(), BrokerMemory::close);
-            this.cluster = roles == null ? null : openCluster(key, roles);
+            this.cluster = supervision == null ? null : openCluster(key, supervision);
             this.metadata = openMetadata();
             this.environment = new PluginEnvironment(clock, scheduler, random, metrics, metadata);
             this.listeners = closings.add(openListeners(), Listeners::close);
@@ -228,11 +237,7 @@ final class BrokerLifecycle implements AutoCloseable {
         readiness.stopping();
         listeners.disconnectAll();
         plugins.skipDraining();
-        try {
-            member().close();
-        } catch (IOException | RuntimeException failed) {
-            LOG.error("Failed to leave the Raft group; continuing to close the node", failed);
-        }
+        member().replicator().handOver();
         logs.logs().abandon(new Refusal(Reason.NOT_LEADER, "this node is not the leader any more"));
         close();
     }
@@ -308,7 +313,7 @@ final class BrokerLifecycle implements AutoCloseable {
                 DataDirectory::close);
     }
 
-    private ClusterNode openCluster(@Nullable ClusterKey key, Replicator.Listener roles)
+    private ClusterNode openCluster(@Nullable ClusterKey key, Supervision supervision)
             throws IOException {
         return new ClusterNode(
                 Objects.requireNonNull(options.config().cluster()),
@@ -316,10 +321,11 @@ final class BrokerLifecycle implements AutoCloseable {
                 key,
                 files,
                 MetadataCarriers.local(files),
+                supervision.damage(),
                 clock,
                 scheduler,
                 random,
-                roles);
+                supervision.roles());
     }
 
     private Metadata openMetadata() throws IOException {

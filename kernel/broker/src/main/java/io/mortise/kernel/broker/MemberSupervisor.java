@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.broker;
 
+import io.mortise.kernel.cluster.KnownDamage;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.runtime.DedicatedThreads;
@@ -69,6 +70,7 @@ final class MemberSupervisor implements AutoCloseable {
 
     private final BrokerOptions options;
     private final int nodeId;
+    private final KnownDamage damage = new KnownDamage();
     private final Clock clock;
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private volatile Events events = new Events();
@@ -102,7 +104,7 @@ final class MemberSupervisor implements AutoCloseable {
     private BrokerLifecycle open() throws IOException, InterruptedException {
         var fresh = new Events();
         events = fresh;
-        var opened = new BrokerLifecycle(options, fresh);
+        var opened = new BrokerLifecycle(options, new BrokerLifecycle.Supervision(fresh, damage));
         try {
             opened.connect()
                     .whenComplete(
@@ -195,11 +197,11 @@ final class MemberSupervisor implements AutoCloseable {
             LOG.debug("The activation in term {} failed", term, failed);
             return "it cannot start serving: " + PlainFailure.text(unwrap(failed));
         }
-        while (!current.isReady()) {
-            if (!events.queue.isEmpty()) {
-                return null;
-            }
+        while (!current.isReady() && events.queue.isEmpty()) {
             TimeUnit.MILLISECONDS.sleep(READY_POLL_MILLIS);
+        }
+        if (!events.queue.isEmpty()) {
+            return null;
         }
         delayMillis = 0;
         LOG.info(

@@ -17,6 +17,7 @@ import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Durability;
@@ -64,19 +65,20 @@ public final class ClusterNode implements AutoCloseable {
     private final Scheduler scheduler;
     private final RandomGenerator random;
     private final Replicator replicator;
+    private final KnownDamage damage;
     private final NodeRegistry registry;
     private final ClusterView view;
     private volatile ClusterStatus status;
     private volatile ReplicaSet replicas;
     private volatile @Nullable Members members;
     private @Nullable Registration watching;
-    private boolean closed;
 
     /**
      * Reads this node's checkpoint and metadata. May block.
      *
      * @param data the data directory, locked by this process
      * @param metadata this node's local metadata log, not yet started
+     * @param damage the damage that this process has found, also in earlier openings
      */
     public ClusterNode(
             ClusterConfig config,
@@ -84,6 +86,7 @@ public final class ClusterNode implements AutoCloseable {
             @Nullable ClusterKey key,
             DiskFileLayer data,
             MetadataLog metadata,
+            KnownDamage damage,
             Clock clock,
             Scheduler scheduler,
             RandomGenerator random,
@@ -106,7 +109,9 @@ public final class ClusterNode implements AutoCloseable {
                         scheduler,
                         random,
                         proposer -> DedicatedThreads.start("mortise-proposer", proposer),
-                        listener);
+                        new RoleEvents(listener));
+        this.damage = damage;
+        replicator.onDamage(this::damaged);
         this.registry = new NodeRegistry(replicator.metadata());
         this.view = new ClusterView(config.peers(), nodeId);
         this.status = new ClusterStatus(-1, 0, 0, -1, List.of(), List.of());
@@ -199,6 +204,49 @@ public final class ClusterNode implements AutoCloseable {
                         files, founded, nodeId, key, config.electionTimeoutMillis(), scheduler));
     }
 
+    private void damaged(DamagedRange range) {
+        damage.add(range);
+        if (replicator.role() == Role.ACTIVE) {
+            yieldIfDamaged();
+        }
+    }
+
+    /**
+     * Ends the leadership of a node with damaged records, unless every other node has some too. The
+     * node remains a voter, because its Raft log is intact.
+     */
+    private void yieldIfDamaged() {
+        String own = damage.describe(replicator.replicas());
+        if (own != null
+                && peers().stream()
+                        .map(PeerStatus::report)
+                        .anyMatch(it -> it == null || it.damage() == null)) {
+            replicator.failed("another node may have an intact copy of " + own);
+        }
+    }
+
+    /** Passes role changes on, except an election that this node must decline. */
+    private final class RoleEvents implements Replicator.Listener {
+        private final Replicator.Listener listener;
+
+        RoleEvents(Replicator.Listener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void elected(long term) {
+            yieldIfDamaged();
+            if (replicator.role() == Role.ACTIVE) {
+                listener.elected(term);
+            }
+        }
+
+        @Override
+        public void ended(String why) {
+            listener.ended(why);
+        }
+    }
+
     private NodeReport report(LogHost logs, NodeDescription self) {
         Role role = replicator.role();
         return new NodeReport(
@@ -207,6 +255,7 @@ public final class ClusterNode implements AutoCloseable {
                 replicator.status().term(),
                 replicator.appliedIndex(),
                 logs.fullDisks().stream().findFirst().orElse(null),
+                damage.describe(replicator.replicas()),
                 logs.engines().keySet(),
                 self.endpoints(),
                 self.settings());
@@ -277,10 +326,7 @@ public final class ClusterNode implements AutoCloseable {
     /** Leaves the group. A leader first commits what it has sequenced, and then hands over. */
     @Override
     public void close() throws IOException {
-        if (closed) {
-            return;
-        }
-        closed = true;
+
         long deadline = clock.nanoTime() + LAST_COMMITS_NANOS;
         while (!replicator.isIdle() && deadline - clock.nanoTime() > 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));

@@ -154,6 +154,12 @@ final class ClusterView {
         if (report.fullDisk() != null) {
             warnings.add("new messages are refused, because on " + node + " " + report.fullDisk());
         }
+        if (report.damage() != null) {
+            warnings.add(
+                    node
+                            + " leaves clients to the other nodes, because it has damage in "
+                            + report.damage());
+        }
         if (Math.abs(state.clockSkewMillis()) > MAX_CLOCK_SKEW_MILLIS) {
             warnings.add(
                     "the clock of "

@@ -187,7 +187,9 @@ public final class LogHost implements AutoCloseable {
                         new EpochFloor(files),
                         new CallbackDispatchers(),
                         new PartitionMetrics(metrics, memory),
-                        new DamagedRanges(metrics),
+                        new DamagedRanges(
+                                metrics,
+                                replicas == null ? _ -> {} : replicas.replication()::damaged),
                         commitRule,
                         new AtomicReference<>(MemoryBudget.UNLIMITED),
                         replicas == null ? null : replicas.replication());

@@ -7,6 +7,7 @@ import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LocalCommitRule;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.settings.PartitionOptions;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Refusal;
@@ -59,6 +60,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
     @Nullable Registration registration;
     private final PartitionOptions options;
     private final CommitRule commitRule;
+    private final @Nullable Replication replication;
     private final List<PartitionLog> opened = new ArrayList<>();
 
     /** Engines beside {@link #under}. */
@@ -84,6 +86,26 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
             EngineUnderTest under,
             VolatileFileLayer files,
             CommitRule commitRule) {
+        this(options, under, files, commitRule, null);
+    }
+
+    /** Creates the host of a cluster's member. */
+    HandDriven(PartitionOptions options, Replication replication) {
+        this(
+                options,
+                new MemoryEngine(),
+                new VolatileFileLayer(),
+                (_, _, _, _) -> false,
+                replication);
+    }
+
+    private HandDriven(
+            PartitionOptions options,
+            EngineUnderTest under,
+            VolatileFileLayer files,
+            CommitRule commitRule,
+            @Nullable Replication replication) {
+        this.replication = replication;
         this.options = options;
         this.commitRule = commitRule;
         this.under = under;
@@ -103,7 +125,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
                 this::made,
                 this,
                 commitRule,
-                null);
+                replication == null ? null : new Replicas(replication));
     }
 
     private void made(EngineWriter made) {

@@ -65,7 +65,10 @@ public interface GroupLog extends AutoCloseable {
      */
     void purge(Position checkpoint);
 
-    /** Hands the leadership to the most up-to-date member, and blocks until that has an outcome. */
+    /**
+     * Hands the leadership to the most up-to-date member, and blocks until that has an outcome.
+     * Does nothing unless this member is the leader.
+     */
     void transferLeadership();
 
     /** Returns this member's view of the group. Thread-safe; does not block. */

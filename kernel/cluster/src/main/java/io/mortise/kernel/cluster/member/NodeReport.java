@@ -18,6 +18,7 @@ import java.util.Set;
  * @param term the node's current Raft term
  * @param appliedIndex the index of the last Raft entry that the node has applied
  * @param fullDisk a description of the node's full disk, or null if no disk is full
+ * @param damage a description of damaged records on the node, or null if none are known
  * @param engines the names of the storage engines that the node runs
  * @param endpoints the addresses at which clients reach the node
  * @param settings the settings that other nodes compare with their own
@@ -28,6 +29,7 @@ public record NodeReport(
         long term,
         long appliedIndex,
         @Nullable String fullDisk,
+        @Nullable String damage,
         Set<String> engines,
         List<Endpoint> endpoints,
         Map<String, String> settings) {

@@ -10,6 +10,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -90,6 +91,26 @@ final class ListenerStateMachine extends BaseStateMachine {
                                 setLastAppliedTermIndex(checkpoint.last());
                             }
                         });
+    }
+
+    /**
+     * Ends the log's cache eviction thread. Ratis calls this method just before it closes the log,
+     * where version 3.3.0 joins that thread while holding a lock for which the thread may be
+     * waiting.
+     */
+    @Override
+    public void close() throws IOException {
+        String prefix = RaftGroupMemberId.valueOf(getId(), getGroupId()) + "-cacheEviction";
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().startsWith(prefix)) {
+                thread.interrupt();
+                try {
+                    thread.join();
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
     }
 
     @Override

@@ -228,7 +228,7 @@ public final class RatisGroupLog implements GroupLog {
         long leaderTerm = now.machine().leaderTerm();
         DivisionInfo info = now.division().getInfo();
         if (!info.isAlive() || now.server().getLifeCycleState().isClosingOrClosed()) {
-            now.machine().end("its Raft server has closed after an error or a long pause");
+            now.machine().end("its Raft server has closed after an error");
         } else if (leaderTerm >= 0 && (!info.isLeader() || info.getCurrentTerm() != leaderTerm)) {
             now.machine().end("it lost the leadership of term " + leaderTerm);
         }
@@ -294,13 +294,27 @@ public final class RatisGroupLog implements GroupLog {
             return;
         }
         Map<Integer, Long> committed = status().commitIndexes();
+        List<Integer> responsive =
+                now
+                        .division()
+                        .getInfo()
+                        .getRoleInfoProto()
+                        .getLeaderInfo()
+                        .getFollowerInfoList()
+                        .stream()
+                        .filter(it -> it.getLastRpcElapsedTimeMs() < electionTimeoutMillis)
+                        .map(it -> nodeId(RaftPeerId.valueOf(it.getId().getId())))
+                        .toList();
         Member successor =
                 members.stream()
-                        .filter(it -> !it.equals(self))
+                        .filter(it -> responsive.contains(it.nodeId()))
                         .max(
                                 Comparator.comparingLong(
                                         it -> committed.getOrDefault(it.nodeId(), -1L)))
-                        .orElseThrow();
+                        .orElse(null);
+        if (successor == null) {
+            return;
+        }
         var request =
                 new TransferLeadershipRequest(
                         client,

@@ -44,10 +44,6 @@ final class RatisProperties {
         GrpcConfigKeys.setMessageSizeMax(properties, bytes(2 * REQUEST_BYTES));
         GrpcConfigKeys.setFlowControlWindow(properties, bytes(2 * REQUEST_BYTES));
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 4);
-        // Own event loops end with the server, which gRPC's shared ones do not.
-        GrpcConfigKeys.Server.setBossGroupSize(properties, 1);
-        GrpcConfigKeys.Server.setWorkerGroupSize(properties, 1);
-        GrpcConfigKeys.Client.setWorkerGroupSize(properties, 1);
     }
 
     private static void elections(RaftProperties properties, int timeoutMillis) {
@@ -56,6 +52,10 @@ final class RatisProperties {
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(10L * timeoutMillis));
         // With a lower threshold, a busy follower would skip elections for a late timer.
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, millis(timeoutMillis));
+        // A node needs no restart after a long pause: a leader is deposed, and a follower catches
+        // up.
+        RaftServerConfigKeys.setCloseThreshold(
+                properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
         // This is also the pause of the JVM after which a leader steps down.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, millis(2L * timeoutMillis));

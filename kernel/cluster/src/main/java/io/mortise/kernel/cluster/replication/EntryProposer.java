@@ -124,14 +124,14 @@ public final class EntryProposer implements Runnable {
         return !hasUnsent() && proposedEntries == appliedEntries;
     }
 
-    /** Stops proposing, and fails the operations that have not been applied. */
+    /** Stops proposing. The caller must call {@link #failCommandsIfStopped} afterwards. */
     void stop(RefusedException why) {
         stopped = why;
-        failCommandsIfStopped();
         wake();
     }
 
-    private void failCommandsIfStopped() {
+    /** Fails the operations that have not been applied, on the calling thread. */
+    void failCommandsIfStopped() {
         RefusedException why = stopped;
         if (why == null) {
             return;
@@ -262,7 +262,9 @@ public final class EntryProposer implements Runnable {
         if (remaining == 0) {
             releaseBody();
         }
-        group.propose(entry.array());
+        if (stopped == null) {
+            group.propose(entry.array());
+        }
     }
 
     private void releaseBody() {

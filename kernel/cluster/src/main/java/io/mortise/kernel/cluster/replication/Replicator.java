@@ -11,6 +11,7 @@ import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
 import io.mortise.kernel.partition.Replicas.Key;
+import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.Replication;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
@@ -106,6 +107,7 @@ public final class Replicator implements Replication, AutoCloseable {
     private volatile List<Registration> tasks = List.of();
     private volatile LongSupplier orderStamp = () -> 0;
     private volatile @Nullable String fullDisk;
+    private volatile Consumer<DamagedRange> damageListener = _ -> {};
 
     /** When the current entry began to wait for a log, or null if it does not wait. */
     private volatile @Nullable Long waitingSinceNanos;
@@ -212,6 +214,11 @@ public final class Replicator implements Replication, AutoCloseable {
         return applier.progress().orderStamp();
     }
 
+    /** Sets the listener for {@link #damaged}, which must call {@link #failed} to stop a leader. */
+    public void onDamage(Consumer<DamagedRange> handler) {
+        damageListener = handler;
+    }
+
     /** Sets the message with which clients' records are refused, or null if no disk is full. */
     public void reportFullDisk(@Nullable String message) {
         fullDisk = message;
@@ -272,6 +279,11 @@ public final class Replicator implements Replication, AutoCloseable {
     }
 
     @Override
+    public void damaged(DamagedRange range) {
+        damageListener.accept(range);
+    }
+
+    @Override
     public void failed(String why) {
         if (end()) {
             listener.ended(why);
@@ -297,8 +309,9 @@ public final class Replicator implements Replication, AutoCloseable {
         }
         EntryProposer current = proposer;
         if (current != null) {
+            current.stop(notLeader());
             // The callers of failed operations must not run under a lock of the group.
-            scheduler.execute(() -> current.stop(notLeader()));
+            scheduler.execute(current::failCommandsIfStopped);
         }
         return true;
     }
@@ -430,6 +443,16 @@ public final class Replicator implements Replication, AutoCloseable {
     }
 
     /**
+     * Hands the leadership to another node, if the group still has this one as leader. May block.
+     */
+    public void handOver() {
+        GroupLog log = group;
+        if (log != null) {
+            log.transferLeadership();
+        }
+    }
+
+    /**
      * Leaves the group. A leader first hands its leadership to another node. Batches that are not
      * committed by then have an unknown outcome. May block.
      */
@@ -442,9 +465,7 @@ public final class Replicator implements Replication, AutoCloseable {
         GroupLog log = group;
         if (log != null) {
             try (log) {
-                if (proposer != null) {
-                    log.transferLeadership();
-                }
+                log.transferLeadership();
             }
         }
     }

@@ -44,11 +44,6 @@ public abstract class GroupLogSuite {
     /** Lets the group run until the condition holds, and fails if it never does. */
     protected abstract void runUntil(String what, BooleanSupplier condition);
 
-    /** Closes a member's log, at least so far that a new one can be started. */
-    protected void close(int nodeId, GroupLog log) throws IOException {
-        log.close();
-    }
-
     /** Releases the resources of the subclass, after all logs have been closed. */
     protected void release() {}
 
@@ -313,7 +308,7 @@ public abstract class GroupLogSuite {
             session = null;
             try {
                 if (stopped != null) {
-                    close(id, stopped.log);
+                    stopped.log.close();
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -51,6 +51,7 @@ final class TestCluster implements AutoCloseable {
                 3,
                 nodeId,
                 null,
+                null,
                 Set.of("segment"),
                 List.of(endpoint),
                 Map.of("a", "b"));

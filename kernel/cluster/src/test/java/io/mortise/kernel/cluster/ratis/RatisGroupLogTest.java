@@ -17,17 +17,13 @@ import io.mortise.spi.testing.FreePorts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -51,6 +47,41 @@ final class RatisGroupLogTest {
         }
     }
 
+    /**
+     * {@link ListenerStateMachine#close} finds this thread by name, to avoid a deadlock in Ratis.
+     */
+    @Test
+    void ratisNamesItsEvictionThreadAfterTheMember(@TempDir Path directory) throws IOException {
+        var member = new Member(0, "named", "127.0.0.1", FreePorts.next());
+        try (var scheduler = new VirtualThreadScheduler("ratis-test");
+                var log =
+                        new RatisGroupLog(
+                                new DiskFileLayer(directory),
+                                List.of(member),
+                                0,
+                                null,
+                                ELECTION_TIMEOUT_MILLIS,
+                                scheduler)) {
+            log.start(GroupLog.Position.NONE, new IdleListener());
+
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .anyMatch(it -> it.getName().matches("0-named@group-\\w+-cacheEviction.*"));
+        }
+    }
+
+    private static final class IdleListener implements GroupLog.Listener {
+        @Override
+        public boolean apply(GroupLog.Position position, ByteBuffer entry) {
+            return true;
+        }
+
+        @Override
+        public void elected(long term) {}
+
+        @Override
+        public void ended(String why) {}
+    }
+
     abstract static class RatisSuite extends GroupLogSuite {
         private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("ratis-test");
         private final List<Member> members =
@@ -58,7 +89,7 @@ final class RatisGroupLogTest {
                         .mapToObj(
                                 id -> new Member(id, "disk" + id, "127.0.0.1", FreePorts.range(1)))
                         .toList();
-        private final List<Future<Boolean>> closings = new ArrayList<>();
+
         private Path root;
         private @Nullable ClusterKey key;
 
@@ -82,36 +113,9 @@ final class RatisGroupLogTest {
             Await.until(what, condition);
         }
 
-        /**
-         * Returns once the port is free. Ratis has closed its log by then, but still waits 2 s for
-         * its idle event loops, which would be most of the suite's duration.
-         */
-        @Override
-        protected final void close(int nodeId, GroupLog log) {
-            var task =
-                    new FutureTask<>(
-                            () -> {
-                                log.close();
-                                return true;
-                            });
-            closings.add(task);
-            Thread.ofPlatform().name("ratis-test-close").start(task);
-            int port = members.get(nodeId).port();
-            Await.until("the port is free", () -> task.isDone() || isFree(port));
-        }
-
-        private static boolean isFree(int port) {
-            try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return true;
-            } catch (IOException e) {
-                return false;
-            }
-        }
-
         @Override
         protected final void release() {
-            assertThat(closings)
-                    .allSatisfy(it -> assertThat(it).succeedsWithin(1, TimeUnit.MINUTES));
+
             scheduler.close();
         }
     }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 
 /**
  * Tracks the damaged offset ranges that readers have found. Each range is logged once and is
@@ -29,7 +30,15 @@ public final class DamagedRanges {
     private final Metrics.Counter found;
     private final Map<LogId, ConcurrentMap<Long, DamagedRange>> ranges = new ConcurrentHashMap<>();
 
-    public DamagedRanges(Metrics metrics) {
+    private final Consumer<DamagedRange> listener;
+
+    /**
+     * Creates an empty registry.
+     *
+     * @param listener called whenever a read finds damage, before the read is refused
+     */
+    public DamagedRanges(Metrics metrics, Consumer<DamagedRange> listener) {
+        this.listener = listener;
         found =
                 metrics.counter(
                         "mortise_partition_damaged_ranges_total",
@@ -45,6 +54,7 @@ public final class DamagedRanges {
         long from = corrupt.offset() < 0 ? offset : Math.min(offset, corrupt.offset());
         long to = corrupt.nextOffset() > offset ? corrupt.nextOffset() : -1;
         var range = new DamagedRange(id, from, to, corrupt.file());
+        listener.accept(range);
         if (of(id).putIfAbsent(from, range) == null) {
             found.add(1);
             LOG.error(

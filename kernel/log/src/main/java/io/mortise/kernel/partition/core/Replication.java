@@ -47,6 +47,12 @@ public interface Replication {
     @Nullable String fullDisk();
 
     /**
+     * Reports damage before any reader learns of it. A leader must stop proposing at once, because
+     * readers skip the range and would replicate the deletions that follow from its loss.
+     */
+    void damaged(DamagedRange range);
+
+    /**
      * Reports that a log can no longer follow the cluster. The node leaves the group and reopens
      * all its logs, because a replica is either complete or out of the group.
      */

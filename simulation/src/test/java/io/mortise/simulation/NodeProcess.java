@@ -17,6 +17,8 @@ import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.TopicLogs;
 import io.mortise.kernel.topic.TopicPolicy;
 import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.storage.StorageContext;
+import io.mortise.spi.storage.StorageEngine;
 import io.mortise.spi.storage.StorageEngineProvider;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.TestMetrics;
@@ -43,6 +45,10 @@ import java.util.random.RandomGenerator;
  */
 final class NodeProcess {
     private static final int MAX_CLOSING_TURNS = 100_000;
+
+    /** The name of a second instance of the segment engine, to which topics can move. */
+    static final String SECOND_ENGINE = "second";
+
     private static final Map<String, String> MEMORY_SETTINGS =
             Map.of("maxBytes", "100000000", "whenFull", "refuse");
 
@@ -85,6 +91,7 @@ final class NodeProcess {
         this.scheduler = new SeededScheduler(clock, random);
         Mount states = mount(disk, "data/partitions");
         Mount engine = mount(disk, "data/logs");
+        Mount secondEngine = mount(disk, "data/second-logs");
         this.postings = mount(disk, "data/postings");
         var metadataLog =
                 new LocalMetadataLog(mount(disk, "data"), "metadata", Life.METADATA_SNAPSHOT_BYTES);
@@ -113,6 +120,10 @@ final class NodeProcess {
                                         replicator.replicas()));
         this.logs = topicLogs.logs();
         register(setup.defect().wrap(new SegmentStorageProvider()), engine, Life.SEGMENT_SETTINGS);
+        register(
+                new SecondEngine(setup.defect().wrap(new SegmentStorageProvider())),
+                secondEngine,
+                Life.SEGMENT_SETTINGS);
         register(new MemoryStorageProvider(), engine, MEMORY_SETTINGS);
         this.topics =
                 new BrokerTopics(
@@ -128,6 +139,18 @@ final class NodeProcess {
                                 .map(BrokerTopic::opened)
                                 .toArray(CompletableFuture<?>[]::new))
                 .whenCompleteAsync((_, _) -> join(setup.defect().wrap(groupLog)), supervisor);
+    }
+
+    private record SecondEngine(StorageEngineProvider provider) implements StorageEngineProvider {
+        @Override
+        public String name() {
+            return SECOND_ENGINE;
+        }
+
+        @Override
+        public StorageEngine open(StorageContext context) throws IOException {
+            return provider.open(context);
+        }
     }
 
     private Mount mount(FileLayer disk, String folder) throws IOException {

@@ -148,7 +148,7 @@ final class PartitionClients {
         if (result.duplicate()) {
             run.count(ClusterRun.Event.DEDUPLICATED_RETRY);
         }
-        placed.add(model.appended(partition, batch, result, stamp, topic.isDurable(partition)));
+        placed.add(model.appended(partition, batch, result, stamp, topic.isDurable()));
         return null;
     }
 

@@ -46,7 +46,6 @@ final class PartitionModel {
     private long committedStart;
 
     private long requestedStart;
-    private boolean changedEngine;
 
     /** Records below this offset may be in a memory engine, which a replica loses at a restart. */
     private long volatileEnd;
@@ -175,25 +174,6 @@ final class PartitionModel {
         }
     }
 
-    /** Called before the topic moves to memory, where a replica puts all it has not written yet. */
-    void movingToMemory() {
-        volatileEnd = Math.max(volatileEnd, end);
-    }
-
-    void engineChanged() {
-        changedEngine = true;
-    }
-
-    /**
-     * Returns true if a replica may have kept a transaction's records but lost its marker in a
-     * memory engine. It then misjudges that producer's transactions, which is a known defect.
-     */
-    boolean hasTransactionAcrossEngines() {
-        return changedEngine
-                && log.headMap(volatileEnd).values().stream()
-                        .anyMatch(it -> it.batch().kind == Kind.TRANSACTIONAL);
-    }
-
     /**
      * Checks a batch that a replica has served as committed.
      *
@@ -242,9 +222,7 @@ final class PartitionModel {
         if (content == null || content.valueHash() == null || outcome(placed) == Kind.ABORT) {
             return true;
         }
-        if (placed.batch().kind == Kind.TRANSACTIONAL && hasTransactionAcrossEngines()) {
-            return true;
-        }
+
         for (long later = offset + 1; later < committedEnd; later++) {
             Content other = recordAt(later);
             if (other != null

@@ -141,9 +141,7 @@ final class ReplicaReader {
     void checkState() {
         long start = Math.max(replica.logStartOffset(), model.volatileEnd());
         checkProducers(start);
-        if (model.hasTransactionAcrossEngines()) {
-            return;
-        }
+
         checkLastStableOffset(start);
         checkAbortedTransactions(start);
         if (model.isCompacted()) {

@@ -61,7 +61,7 @@ final class TopicModel {
         this.policy = policy;
         this.random = random;
         this.trace = trace;
-        this.usesMemory = random.nextInt(3) == 0;
+        this.usesMemory = random.nextInt(5) == 0;
     }
 
     /** Checks the topic of the newest leader, before any client uses that leader. */
@@ -116,7 +116,7 @@ final class TopicModel {
     }
 
     private CompletionStage<?> create(NodeProcess leader) {
-        var created = new State(1, usesMemory && random.nextBoolean() ? MEMORY : SEGMENT);
+        var created = new State(1, usesMemory ? MEMORY : SEGMENT);
         requested = created;
         Map<String, String> configs = engineConfigs(created.engine());
         switch (policy) {
@@ -146,14 +146,10 @@ final class TopicModel {
             requested = new State(current.partitions() + 1, current.engine());
             return leader.topics.addPartitions(topicId, current.partitions() + 1);
         }
-        String engine = usesMemory && current.engine().equals(SEGMENT) ? MEMORY : SEGMENT;
+        String engine =
+                usesMemory ? MEMORY : random.nextBoolean() ? SEGMENT : NodeProcess.SECOND_ENGINE;
         requested = new State(current.partitions(), engine);
-        if (usesMemory) {
-            partitions.forEach(PartitionModel::engineChanged);
-        }
-        if (engine.equals(MEMORY)) {
-            partitions.forEach(PartitionModel::movingToMemory);
-        }
+
         return leader.topics.alterConfig(topicId, new HashMap<>(engineConfigs(engine)));
     }
 
@@ -164,15 +160,9 @@ final class TopicModel {
         return new HashMap<>(Map.of(ENGINE, engine, "durability", level));
     }
 
-    /** Returns true if no replica stores the leader's next batch in a memory engine. */
-    boolean isDurable(Partition leader) {
-        return !usesMemory
-                || (state != null
-                        && state.equals(requested)
-                        && leader.topic() instanceof BrokerTopic topic
-                        && topic.config(ENGINE).equals(SEGMENT)
-                        && !leader.generations().isEmpty()
-                        && leader.generations().getLast().number() == topic.generation());
+    /** Returns true unless the topic is stored in memory. */
+    boolean isDurable() {
+        return !usesMemory;
     }
 
     /** Returns the partitions whose creation is known to be committed. */

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,6 +194,18 @@ class ClusterFeaturesTest {
         assertThat(cluster.read("moving")).containsExactly("0=on segment", "1=on rocksdb");
         assertThat(cluster.partition("moving").generations().getLast().engine())
                 .isEqualTo("rocksdb");
+        var toMemory = Map.of("storage.engine", "memory", "durability", "MEMORY");
+        assertThatThrownBy(
+                        () ->
+                                cluster.active()
+                                        .broker()
+                                        .topics()
+                                        .alterConfig(
+                                                cluster.partition("moving").topic().id(),
+                                                new HashMap<>(toMemory))
+                                        .toCompletableFuture()
+                                        .get())
+                .hasMessageContaining("cannot move to or from memory");
     }
 
     @Test

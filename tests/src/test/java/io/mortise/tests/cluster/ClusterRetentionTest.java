@@ -35,8 +35,10 @@ import java.util.concurrent.CompletableFuture;
  */
 class ClusterRetentionTest {
     private static final String CONFIG =
-            "logs: {retentionCheckSeconds: 1, compactionCheckSeconds: 1}\n"
-                    + "topics: {defaults: {segment.bytes: 1048576}}\n";
+            """
+            logs: {retentionCheckSeconds: 1, compactionCheckSeconds: 1}
+            topics: {defaults: {segment.bytes: 1048576}}
+            """;
     private static final int MEGABYTE = 1 << 20;
 
     @TempDir private static Path folder;

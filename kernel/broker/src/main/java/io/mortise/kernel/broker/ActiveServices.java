@@ -212,7 +212,6 @@ final class ActiveServices {
 
     private void openSecurity() throws InterruptedException {
         boolean anonymous = options.config().anonymous();
-
         readiness.loginPossible(
                 () -> security.authenticators() > 0 || (anonymous && !security.hasUsers()));
         var users = new MetadataUsers(metadata);

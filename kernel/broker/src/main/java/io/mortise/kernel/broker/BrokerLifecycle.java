@@ -237,7 +237,11 @@ final class BrokerLifecycle implements AutoCloseable {
         readiness.stopping();
         listeners.disconnectAll();
         plugins.skipDraining();
-        member().replicator().handOver();
+        try {
+            member().resign();
+        } catch (IOException | RuntimeException failed) {
+            LOG.error("Failed to give up the leadership; continuing to close the node", failed);
+        }
         logs.logs().abandon(new Refusal(Reason.NOT_LEADER, "this node is not the leader any more"));
         close();
     }

@@ -323,10 +323,20 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
+    /**
+     * Makes sure that this node is not the group's leader, after its replication has ended. Closing
+     * the logs may hang on a broken disk, and the heartbeats must not continue meanwhile.
+     */
+    public void resign() throws IOException {
+        replicator.handOver();
+        if (replicator.status().leader() == nodeId) {
+            replicator.close();
+        }
+    }
+
     /** Leaves the group. A leader first commits what it has sequenced, and then hands over. */
     @Override
     public void close() throws IOException {
-
         long deadline = clock.nanoTime() + LAST_COMMITS_NANOS;
         while (!replicator.isIdle() && deadline - clock.nanoTime() > 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));

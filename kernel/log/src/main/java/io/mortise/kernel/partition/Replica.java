@@ -6,7 +6,6 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.Replication.Range;
 import io.mortise.kernel.partition.retention.LogTrimming;
-import io.mortise.kernel.partition.settings.GenerationalTopic;
 import io.mortise.spi.LogId;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition.Visibility;
@@ -88,17 +87,7 @@ public final class Replica {
 
     /** See {@link LogStateMachine#applyCommitted}. */
     public boolean applyBatches(ByteBuffer batches) {
-        return !mustChangeEngine() && log.applyCommitted(batches);
-    }
-
-    /**
-     * Returns true while a follower is still on an engine that its topic has left. Batches that
-     * were committed after the change must not be written to that engine, which may be memory.
-     */
-    private boolean mustChangeEngine() {
-        return !replicas.isLeader()
-                && log.info().topic() instanceof GenerationalTopic topic
-                && topic.generation() > log.info().settings().generation();
+        return log.applyCommitted(batches);
     }
 
     /** Applies a committed start offset. Returns false if the log is not open yet. */

@@ -141,18 +141,19 @@ enum TopicConfigKey {
             1,
             Integer.MAX_VALUE,
             Unused.BECAUSE
-                    + "a partition has one replica; acks=all waits until that replica has stored"
-                    + " the record as durability requires."),
+                    + "acks=all waits for the only replica on a single node, and for a majority in"
+                    + " a cluster, which refuses a higher value."),
     UNCLEAN_LEADER_ELECTION_ENABLE(
-            "unclean.leader.election.enable", Unused.BECAUSE + "a partition has one replica."),
+            "unclean.leader.election.enable",
+            Unused.BECAUSE + "a replica that lacks committed records never leads."),
     LEADER_REPLICATION_THROTTLED_REPLICAS(
             "leader.replication.throttled.replicas",
             Unused.THROTTLED,
-            Unused.BECAUSE + "a partition has one replica."),
+            Unused.BECAUSE + "replication is not throttled."),
     FOLLOWER_REPLICATION_THROTTLED_REPLICAS(
             "follower.replication.throttled.replicas",
             Unused.THROTTLED,
-            Unused.BECAUSE + "a partition has one replica."),
+            Unused.BECAUSE + "replication is not throttled."),
     COMPRESSION_TYPE(
             "compression.type",
             List.of("producer", "uncompressed", "zstd", "lz4", "snappy", "gzip"),

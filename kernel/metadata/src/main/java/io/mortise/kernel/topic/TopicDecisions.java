@@ -14,6 +14,7 @@ import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.Shards;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TopicId;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -178,9 +180,29 @@ final class TopicDecisions {
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new TopicConfigured(id.uuid(), after.own()));
         if (!engine.equals(engineBefore)) {
+            checkReplicatedChange(engineBefore, engine);
             nextGeneration(topic, engineBefore, engine, records);
         }
         return new Change<>(records, id);
+    }
+
+    /**
+     * Replicas change engines at different offsets. One that later lost its memory would keep a
+     * different part of the log than the others, such as a transaction's records without the
+     * marker.
+     */
+    private void checkReplicatedChange(String before, String after) {
+        if (replicas > 1 && !(isPersistent(before) && isPersistent(after))) {
+            throw TopicConfigKey.STORAGE_ENGINE.refused(
+                    after,
+                    before
+                            + " (in a cluster, a topic cannot move to or from memory; create a new"
+                            + " topic)");
+        }
+    }
+
+    private boolean isPersistent(String engine) {
+        return engines.engines().getOrDefault(engine, Set.of()).contains(Durability.DISK);
     }
 
     private static String engine(TopicEntry topic, TopicConfigs configs) {

@@ -134,8 +134,8 @@ public final class RatisGroupLog implements GroupLog {
             running = new Running(server, division, machine);
             requireEntriesAfter(applied);
             server.start();
-            if (division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
-                    && last.getIndex() < applied.index()) {
+            TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+            if (last != null && last.getIndex() < applied.index()) {
                 throw new IOException(
                         "its Raft log ends before its checkpoint, and replacing a member is not"
                                 + " supported yet");

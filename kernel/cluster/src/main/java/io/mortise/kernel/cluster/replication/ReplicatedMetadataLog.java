@@ -24,7 +24,7 @@ final class ReplicatedMetadataLog implements MetadataLog {
     /**
      * Creates the log.
      *
-     * @param local a log that stores and applies an entry before its {@code propose} returns
+     * @param local a log that stores and applies an entry synchronously
      */
     ReplicatedMetadataLog(MetadataLog local, Function<ByteBuffer, CompletionStage<Void>> proposer) {
         this.local = local;

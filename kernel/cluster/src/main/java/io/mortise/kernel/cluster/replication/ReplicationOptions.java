@@ -40,6 +40,6 @@ public record ReplicationOptions(
                 TimeUnit.SECONDS.toNanos(10),
                 64 << 20,
                 TimeUnit.MILLISECONDS.toNanos(Math.max(10_000, 5L * electionTimeoutMillis)),
-                TimeUnit.SECONDS.toNanos(60));
+                TimeUnit.SECONDS.toNanos(30));
     }
 }

@@ -459,14 +459,20 @@ public final class Replicator implements Replication, AutoCloseable {
     @Override
     public void close() throws IOException {
         end();
-        tasks.forEach(Registration::close);
-        checkpointing.lock(); // waits for a checkpoint in progress
-        checkpointing.unlock();
-        GroupLog log = group;
-        if (log != null) {
-            try (log) {
-                log.transferLeadership();
-            }
+        try (GroupLog _ = group) {
+            handOver();
+        } finally {
+            stopTasks();
+        }
+    }
+
+    /** Waits for a checkpoint in progress, so that none is written after the node has reopened. */
+    private void stopTasks() {
+        checkpointing.lock();
+        try {
+            tasks.forEach(Registration::close);
+        } finally {
+            checkpointing.unlock();
         }
     }
 }

@@ -148,12 +148,6 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     /** The end of the reserved offsets. Offsets at or above it must not be assigned yet. */
     private long offsetBound = Long.MAX_VALUE;
 
-    /**
-     * The offset at which a follower's last generation began when it was opened. Earlier epochs may
-     * be missing from the state, because an older generation in memory loses them with its records.
-     */
-    private long generationStart;
-
     /** True while a reservation of more offsets is in progress. */
     private boolean reserving;
 
@@ -389,7 +383,6 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
      * Makes a replicated log a follower. All batches in its engine are committed.
      *
      * @param start the checkpoint's start offset, which the engine may not have reached yet
-     * @param lastGenerationStart the start offset of the generation that receives the appends
      * @param holdsBack as for {@link #lead}
      */
     public void follow(
@@ -397,7 +390,6 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             LogStorage opened,
             PartitionState recovered,
             long start,
-            long lastGenerationStart,
             boolean holdsBack) {
         update(
                 () -> {
@@ -406,7 +398,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                     storage = opened;
                     logStart = opened.startOffset();
                     startAt(opened.endOffset(), recovered);
-                    generationStart = lastGenerationStart;
+
                     heldBack = holdsBack;
                 });
         startAdvanced(start);
@@ -626,8 +618,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             long end =
                     phase == Phase.LEADING
                             ? sequencer.confirm(batches, leaderEpoch, highWatermark, logEnd)
-                            : sequencer.copy(
-                                    batches, Math.max(logStart, generationStart), logEnd, target);
+                            : sequencer.copy(batches, logStart, logEnd, target);
             if (end == Sequencer.NO_ROOM) {
                 return false;
             }

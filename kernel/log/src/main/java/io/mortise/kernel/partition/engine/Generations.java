@@ -204,7 +204,7 @@ public final class Generations {
         Replication replication = context.replication();
         if (replication != null && isNonPersistent(hosted)) {
             // The log has lost its records, and the entries after the checkpoint refill it.
-            long start = Math.max(known.active().startOffset(), replication.checkpointed(id).end());
+            long start = replication.checkpointed(id).end();
             return openLog(hosted, known.restartedAt(start).active(), settings, epoch);
         }
         boolean forgetful = reservesOffsets(hosted, known.active());

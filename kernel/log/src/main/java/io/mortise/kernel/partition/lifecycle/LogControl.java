@@ -262,8 +262,7 @@ public final class LogControl {
                 log.lead(writer, opened, state, context.epochs().reserveAtLeast(least), moves);
             } else {
                 long start = checkpointedStart(replication, opened);
-                log.follow(
-                        writer, opened, state, start, opened.active().log().startOffset(), moves);
+                log.follow(writer, opened, state, start, moves);
             }
             log.replayed(replay.bytes());
         } catch (IOException | RuntimeException e) {

@@ -1,0 +1,95 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.kernel.cluster.ClusterStatus.NodeStatus;
+import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.member.PeerStatus;
+import io.mortise.kernel.config.MetadataConfig.Peer;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** The status as node 0 sees it while it is active. */
+final class ClusterViewTest {
+    private final ClusterView view =
+            new ClusterView(
+                    List.of(new Peer(0, "a", 1), new Peer(1, "b", 1), new Peer(2, "c", 1)), 0);
+    private PeerStatus third = reachable(2, "equal");
+
+    private static NodeReport report(String role, String defaults) {
+        return new NodeReport(
+                "1.0",
+                role,
+                1,
+                0,
+                null,
+                null,
+                Set.of(),
+                List.of(),
+                Map.of("topics.defaults", defaults));
+    }
+
+    private static PeerStatus reachable(int id, String defaults) {
+        return new PeerStatus(id, true, report("passive", defaults), 0, null);
+    }
+
+    private ClusterStatus statusAt(int seconds, long leaderIndex, long thirdIndex) {
+        var group = new GroupStatus(0, 1, 0, Map.of(0, leaderIndex, 1, leaderIndex, 2, thirdIndex));
+        return view.update(
+                group,
+                -1,
+                report("active", "equal"),
+                List.of(reachable(1, "equal"), third),
+                TimeUnit.SECONDS.toNanos(seconds));
+    }
+
+    @Test
+    void aMemberThatTrailsByAMomentIsInSync() {
+        statusAt(0, 0, 0);
+        for (int second = 1; second < 30; second++) {
+            ClusterStatus status = statusAt(second, 100L * second, 100L * second - 5);
+
+            assertThat(status.members()).allMatch(NodeStatus::inSync);
+            assertThat(status.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aMemberThatReplaysOldEntriesIsNotInSyncUntilItIsCurrent() {
+        statusAt(0, 0, 0);
+        statusAt(1, 100, 0);
+
+        assertThat(statusAt(20, 2000, 0).warnings())
+                .anyMatch(it -> it.startsWith("node 2 has not caught up"))
+                .contains("the cluster tolerates no further failure");
+        assertThat(statusAt(21, 2100, 150).members().getLast().inSync()).isFalse();
+        assertThat(statusAt(22, 2200, 2150).members().getLast().inSync()).isTrue();
+    }
+
+    @Test
+    void differentSettingsAndUnreachableNodesAreNamed() {
+        third = reachable(2, "other");
+        assertThat(statusAt(0, 5, 5).warnings())
+                .singleElement()
+                .asString()
+                .startsWith("node 2 differs from this node in topics.defaults");
+
+        third = new PeerStatus(2, false, third.report(), 0, "it does not answer");
+        ClusterStatus status = statusAt(1, 5, 5);
+
+        assertThat(status.members().getLast())
+                .extracting(NodeStatus::role, NodeStatus::inSync)
+                .containsExactly("unreachable", false);
+        assertThat(status.warnings().getFirst())
+                .startsWith("node 2 is unreachable: it does not answer");
+    }
+}

@@ -14,6 +14,12 @@ public final class TopicNames {
      */
     public static final String STRAGGLERS = "__mortise_stragglers";
 
+    /** The internal topic that stores the state of queues. */
+    public static final String QUEUES = "__mortise_queues";
+
+    /** The internal topic that stores persistent sessions. */
+    public static final String SESSIONS = "__mortise_sessions";
+
     /** The maximum length of a name in characters. */
     public static final int MAX_LENGTH = 249;
 

@@ -13,6 +13,7 @@ import io.mortise.kernel.metadata.MetadataRecord.TopicCreated;
 import io.mortise.kernel.metadata.MetadataRecord.TopicDeleted;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -41,6 +42,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The broker's topic registry. It keeps the topic objects in sync with the metadata, and submits
@@ -228,7 +230,42 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     @Override
     public CompletionStage<Void> deleteIfUnneeded(TopicId id) {
         BrokerTopic topic = byId.get(id);
-        return topic == null ? delete(id) : deletionCheck.apply(topic).thenCompose(_ -> delete(id));
+        if (topic == null) {
+            return delete(id);
+        }
+        for (int other : otherLeaders(topic)) {
+            if (keepsQueuesOrSessions(other)) {
+                return CompletableFuture.failedFuture(
+                        new RefusedException(
+                                Reason.IN_USE,
+                                ("topic '%s' may hold messages for the queues or sessions of node"
+                                                + " %d. Delete it on that node, or by force")
+                                        .formatted(topic.name(), other)));
+            }
+        }
+        return deletionCheck.apply(topic).thenCompose(_ -> delete(id));
+    }
+
+    /**
+     * Returns true if another node keeps queues or sessions. They read only the partitions of that
+     * node, and the deletion check of this node does not see them.
+     */
+    private boolean keepsQueuesOrSessions(int other) {
+        return Stream.of(TopicNames.QUEUES, TopicNames.SESSIONS)
+                .map(name -> find(TenantId.DEFAULT, name))
+                .anyMatch(state -> state != null && otherLeaders(state).contains(other));
+    }
+
+    /** Returns the other nodes that lead a partition of a topic. */
+    private List<Integer> otherLeaders(BrokerTopic topic) {
+        TopicEntry entry = metadata.image().topic(topic.id());
+        return entry == null
+                ? List.of()
+                : entry.partitions().stream()
+                        .filter(partition -> !node.leads(partition))
+                        .map(PartitionEntry::leader)
+                        .distinct()
+                        .toList();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.mortise.kernel.queue.store.QueueEvents;
 import io.mortise.kernel.queue.store.QueueRecord;
 import io.mortise.kernel.queue.store.RecoveryIndexing;
 import io.mortise.kernel.queue.store.StoredQueue;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
@@ -89,7 +90,7 @@ public final class QueueRegistry implements Queues, AutoCloseable {
         this.services = services;
         this.topicQueues = new SourcedQueues(this, services.topics());
         this.counters = new QueueCounters(metrics, this::oldestSeconds);
-        this.log = new StateLog<>("__mortise_queues", events, services, new StateCounters(metrics));
+        this.log = new StateLog<>(TopicNames.QUEUES, events, services, new StateCounters(metrics));
     }
 
     /** Recovers the stored queues. The stage completes when queues may be declared. */

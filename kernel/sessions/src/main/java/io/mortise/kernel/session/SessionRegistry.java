@@ -13,6 +13,7 @@ import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.delivery.publish.PublishRules;
 import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.session.OfflineSessions.WillPublisher;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateIndex;
@@ -120,7 +121,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         GroupMembers members = new GroupMembers();
         this.log =
                 new StateLog<>(
-                        "__mortise_sessions",
+                        TopicNames.SESSIONS,
                         new SessionEvents(members),
                         services,
                         states,

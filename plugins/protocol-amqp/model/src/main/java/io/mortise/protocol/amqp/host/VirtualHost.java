@@ -5,6 +5,7 @@ package io.mortise.protocol.amqp.host;
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldTable;
+import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.host.HostLimits.Kind;
 import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
@@ -76,7 +77,7 @@ public final class VirtualHost {
     private final Policies policies;
     private final TopicPermissions topicPermissions;
     private final QueueMaintenance keeper;
-    private final RoutingTable table = new RoutingTable();
+    private final RoutingTable table = new RoutingTable(this::knowsAllBindings);
     private final BoundFilters filters;
     private final ConcurrentMap<String, DeclaredQueue> declared = new ConcurrentHashMap<>();
     private final KeyedSerializer serializer = new KeyedSerializer();
@@ -224,6 +225,22 @@ public final class VirtualHost {
         return queues.ledHere(tenant, DeclaredQueue.brokersName(queue));
     }
 
+    /** Returns the error for an operation on a queue that is not {@linkplain #ledHere led here}. */
+    public AmqpException notLedHere(String queue) {
+        return new AmqpException(
+                ReplyCode.RESOURCE_ERROR,
+                "queue '" + queue + "' in vhost '" + name + "' belongs to another node");
+    }
+
+    /**
+     * Returns false if another node may have bindings of the exchange that this node does not know.
+     * All nodes share a durable exchange, but only the node that leads the queues knows the
+     * bindings of transient queues. One node leads all queues, so any name identifies that node.
+     */
+    private boolean knowsAllBindings(Exchange exchange) {
+        return !exchange.durable() || ledHere(exchange.name());
+    }
+
     /** The queue of that name, or null; see {@link #ledHere}. */
     public @Nullable DeclaredQueue queue(String queue) {
         DeclaredQueue known = declared.get(queue);
@@ -285,6 +302,10 @@ public final class VirtualHost {
                 "queue/" + wanted.name(),
                 executor,
                 () -> {
+                    // The broker would refuse too, but only after a stream's log was replaced.
+                    if (!ledHere(wanted.name())) {
+                        return CompletableFuture.failedFuture(notLedHere(wanted.name()));
+                    }
                     DeclaredQueue there = queue(wanted.name());
                     if (there != null) {
                         return CompletableFuture.completedFuture(new Declaration(there, false));
@@ -345,7 +366,8 @@ public final class VirtualHost {
 
     /**
      * Removes bindings to queues whose deletion a shutdown interrupted. Called after a successful
-     * declaration, which implies that all stored queues are recovered.
+     * declaration, which implies that all stored queues are recovered, and that this node leads
+     * them.
      */
     private void sweep(Executor executor) {
         for (String queue : table.queues()) {
@@ -413,6 +435,9 @@ public final class VirtualHost {
 
     /** Adds a binding. Adding an existing binding has no effect. */
     public CompletionStage<Void> bind(Binding binding, Executor executor) {
+        if (isForOtherNode(binding)) {
+            throw notLedHere(binding.destination());
+        }
         table.check(binding, name);
         return serializer.take(
                 (binding.toQueue() ? "queue/" : "exchange/") + binding.destination(),
@@ -432,6 +457,11 @@ public final class VirtualHost {
                     }
                     return add(binding, filters.add(binding, queue, executor), executor);
                 });
+    }
+
+    /** Returns true if the binding's queue, and therefore its filter, is on another node. */
+    private boolean isForOtherNode(Binding binding) {
+        return binding.toQueue() && !ledHere(binding.destination());
     }
 
     private @Nullable AmqpException refusal(Binding binding) {
@@ -488,7 +518,10 @@ public final class VirtualHost {
         return serializer.take(
                 (binding.toQueue() ? "queue/" : "exchange/") + binding.destination(),
                 executor,
-                () -> cleanUp(table.unbind(binding), executor));
+                () ->
+                        isForOtherNode(binding)
+                                ? CompletableFuture.failedFuture(notLedHere(binding.destination()))
+                                : cleanUp(table.unbind(binding), executor));
     }
 
     /** Returns true if the source and destination, and therefore the binding, are durable. */
@@ -511,11 +544,7 @@ public final class VirtualHost {
         for (Exchange exchange : removed.exchanges()) {
             histories.forget(exchange.name());
             if (exchange.durable()) {
-                ends.add(
-                        definitions.replace(
-                                StoredDefinition.name(tenant, exchange),
-                                StoredDefinition.text(exchange),
-                                null));
+                ends.add(deleteDefinition(exchange));
             }
         }
         for (Binding binding : removed.bindings()) {
@@ -524,6 +553,11 @@ public final class VirtualHost {
             ends.add(filters.remove(binding, removed, queue, executor));
         }
         return all(ends).thenApplyAsync(it -> it, executor);
+    }
+
+    private CompletionStage<?> deleteDefinition(Exchange exchange) {
+        return definitions.replace(
+                StoredDefinition.name(tenant, exchange), StoredDefinition.text(exchange), null);
     }
 
     // Routing
@@ -598,7 +632,10 @@ public final class VirtualHost {
 
     void defined(String exchange, @Nullable Exchange definition) {
         if (definition == null) {
-            table.removeExchange(exchange);
+            deleteUnbound(
+                    table.removeExchange(exchange).exchanges().stream()
+                            .filter(removed -> !removed.name().equals(exchange))
+                            .toList());
             return;
         }
         table.add(definition);
@@ -622,7 +659,7 @@ public final class VirtualHost {
     void defined(Binding binding, boolean present) {
         early.remove(binding);
         if (!present) {
-            table.unbind(binding);
+            deleteUnbound(table.unbind(binding).exchanges());
             return;
         } else if (arising.contains(binding)) {
             return;
@@ -635,6 +672,19 @@ public final class VirtualHost {
             table.bind(binding, name);
         } else {
             early.add(binding);
+        }
+    }
+
+    /**
+     * Deletes the definitions of auto-delete exchanges whose last binding another node removed.
+     * That node could not know that it was the last one.
+     */
+    private void deleteUnbound(List<Exchange> exchanges) {
+        for (Exchange exchange : exchanges) {
+            histories.forget(exchange.name());
+            if (exchange.durable()) {
+                deleteDefinition(exchange);
+            }
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The exchanges, bindings and queue names of one virtual host. Thread-safe; the lock is held only
@@ -31,6 +32,7 @@ public final class RoutingTable {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final Map<String, Node> exchanges = new HashMap<>();
     private final Map<String, Set<Binding>> byQueue = new HashMap<>();
+    private final Predicate<Exchange> knowsAllBindings;
     private Function<String, @Nullable String> alternates = _ -> null;
     private int bindingCount;
     private long changes;
@@ -45,6 +47,21 @@ public final class RoutingTable {
         private Removed() {
             this(new ArrayList<>(), new ArrayList<>());
         }
+    }
+
+    /** Creates a table that holds all bindings of its exchanges. */
+    public RoutingTable() {
+        this(_ -> true);
+    }
+
+    /**
+     * Creates a table.
+     *
+     * @param knowsAllBindings returns false for an exchange that may have further bindings on
+     *     another node. Such an exchange counts as used, and is not deleted automatically.
+     */
+    public RoutingTable(Predicate<Exchange> knowsAllBindings) {
+        this.knowsAllBindings = knowsAllBindings;
     }
 
     /** Returns a number that increases with every change, to invalidate cached routes. */
@@ -218,15 +235,19 @@ public final class RoutingTable {
         }
     }
 
-    /** Returns true if the exchange is the source of any binding. */
+    /** Returns true if the exchange is, or may be, the source of any binding. */
     public boolean isUsed(String exchange) {
         lock.readLock().lock();
         try {
             Node node = exchanges.get(exchange);
-            return node != null && !node.from.isEmpty();
+            return node != null && isUsed(node);
         } finally {
             lock.readLock().unlock();
         }
+    }
+
+    private boolean isUsed(Node node) {
+        return !node.from.isEmpty() || !knowsAllBindings.test(node.exchange);
     }
 
     /** Returns true if the binding exists. */
@@ -396,7 +417,7 @@ public final class RoutingTable {
         if (to != null) {
             to.remove(binding);
         }
-        if (source.exchange.autoDelete() && source.from.isEmpty()) {
+        if (source.exchange.autoDelete() && !isUsed(source)) {
             removeExchange(binding.source(), removed);
         }
     }

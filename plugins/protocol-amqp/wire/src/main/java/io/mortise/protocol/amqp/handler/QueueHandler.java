@@ -303,7 +303,7 @@ final class QueueHandler {
         String queue = Names.of("queue", name, host.name());
         return host.ledHere(name)
                 ? new AmqpException(ReplyCode.NOT_FOUND, "no " + queue)
-                : new AmqpException(ReplyCode.RESOURCE_ERROR, queue + " belongs to another node");
+                : host.notLedHere(name);
     }
 
     private static void checkUse(DeclaredQueue queue, ClientConnection client, VirtualHost host) {

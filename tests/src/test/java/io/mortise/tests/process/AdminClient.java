@@ -46,6 +46,20 @@ final class AdminClient {
                 Map.of("name", name, "partitions", 1, "configs", Map.of("retention.ms", "-1")));
     }
 
+    /** Returns the number of offsets in all partitions of a topic, or 0 if it does not exist. */
+    long recordCount(String topic) {
+        if (!call("GET", "/topics").findValuesAsText("name").contains(topic)) {
+            return 0;
+        }
+        long count = 0;
+        for (JsonNode partition : call("GET", "/topics/" + topic).path("partitionDetails")) {
+            count +=
+                    partition.path("logEndOffset").asLong()
+                            - partition.path("logStartOffset").asLong();
+        }
+        return count;
+    }
+
     /** Returns the value of a metric without labels. */
     double metric(String name) {
         return send("GET", "/metrics", "")

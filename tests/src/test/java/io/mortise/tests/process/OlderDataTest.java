@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.connector.testing.TestTools;
+import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,7 @@ import java.util.zip.ZipOutputStream;
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 class OlderDataTest {
     private static final Path KEPT = Path.of("src", "test", "data");
+    private static final Path KEPT_WITH_RATIS = KEPT.resolve("ratis");
     private static final Set<String> MADE_ANEW = Set.of("cache", "bundle-cache");
 
     /** The prefix of RocksDB's diagnostic logs, which hold no data but name local paths. */
@@ -45,6 +48,7 @@ class OlderDataTest {
     private static final String NEWEST = "this build";
     private static final String WITHOUT_QUEUES = "0.1.0.zip";
     private static final Set<String> BEFORE_0_4 = Set.of("0.1.0.zip", "0.2.0.zip", "0.3.0.zip");
+    private static final String BEFORE_0_5 = "0.4.0.zip";
 
     /**
      * The settings for fixtures from 0.4.0 on. The session index is kept on disk, Kafka's offsets
@@ -68,6 +72,9 @@ class OlderDataTest {
                 transactionCheckMax: 10000
             """;
 
+    /** Lets retention move the messages of {@link KeptOrder} without a long wait. */
+    private static final String QUICK_RETENTION = "logs: {retentionCheckSeconds: 1}\n";
+
     @TempDir private Path directory;
     private BrokerProcess broker;
 
@@ -77,7 +84,15 @@ class OlderDataTest {
     }
 
     static Stream<String> releases() throws IOException {
-        try (Stream<Path> files = Files.list(KEPT)) {
+        return releasesIn(KEPT);
+    }
+
+    static Stream<String> releasesWithRatis() throws IOException {
+        return releasesIn(KEPT_WITH_RATIS);
+    }
+
+    private static Stream<String> releasesIn(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
             List<String> kept =
                     files.map(file -> file.getFileName().toString())
                             .filter(name -> name.endsWith(".zip"))
@@ -99,7 +114,7 @@ class OlderDataTest {
         KeptData data = new KeptData(broker);
         KeptQueues queues = new KeptQueues(broker);
         boolean hasQueues = !release.equals(WITHOUT_QUEUES);
-        List<KeptFeature> features = hasFeatures ? features(broker) : List.of();
+        List<KeptFeature> features = hasFeatures ? features(broker, release) : List.of();
         data.check();
         if (hasQueues) {
             queues.check();
@@ -120,18 +135,52 @@ class OlderDataTest {
         assertThat(broker.command("storage", "check")).doesNotContainIgnoringCase("damaged");
     }
 
+    @ParameterizedTest
+    @MethodSource("releasesWithRatis")
+    void dataWithMetadataInRatisIsServed(String release) throws Exception {
+        Path zip = release.equals(NEWEST) ? fillWithRatis() : KEPT_WITH_RATIS.resolve(release);
+        broker = new BrokerProcess(directory.resolve("later"), ratisConfig());
+        unzip(zip, broker.data());
+        assertThat(broker.data().resolve("metadata-group")).isNotEmptyDirectory();
+        broker.start();
+        KeptData data = new KeptData(broker);
+        KeptQueues queues = new KeptQueues(broker);
+        data.check();
+        queues.check();
+        new AdminClient(broker).createTopic("added");
+
+        broker.stop();
+        broker.start();
+        data.checkAgain();
+        queues.checkAgain();
+        assertThat(shards("added")).hasSize(1);
+    }
+
     /**
-     * Returns the features that are new in 0.4.0. The first and the last must keep their places.
+     * Returns the features in the fixture of a release from 0.4.0 on. The first and the last must
+     * keep their places.
      */
-    private static List<KeptFeature> features(BrokerProcess broker) {
-        return List.of(
-                new KeptSecurity(broker),
-                new KeptTransactions(broker),
-                new KeptShareGroup(broker),
-                new KeptSessions(broker),
-                new KeptConnectors(broker),
-                new KeptRocketMq(broker),
-                new KeptDelays(broker));
+    private static List<KeptFeature> features(BrokerProcess broker, String release) {
+        List<KeptFeature> features =
+                new ArrayList<>(
+                        List.of(
+                                new KeptSecurity(broker),
+                                new KeptTransactions(broker),
+                                new KeptShareGroup(broker),
+                                new KeptSessions(broker),
+                                new KeptConnectors(broker),
+                                new KeptRocketMq(broker)));
+        if (!release.equals(BEFORE_0_5)) {
+            features.addAll(
+                    List.of(
+                            new KeptPositionTables(broker),
+                            new KeptOrder(broker),
+                            new KeptUncommittedShareGroup(broker),
+                            new KeptBrokerIdentity(broker),
+                            new KeptLeases(broker)));
+        }
+        features.add(new KeptDelays(broker));
+        return features;
     }
 
     /** Returns the shard of each partition of a topic. */
@@ -145,12 +194,13 @@ class OlderDataTest {
     /** Fills a new broker; {@code -Dmortise.fixture=FILE} keeps what it left. */
     private Path fill() throws Exception {
         Path zip = directory.resolve("data.zip");
-        try (BrokerProcess first = new BrokerProcess(directory.resolve("first"), CONFIG)) {
+        try (BrokerProcess first =
+                new BrokerProcess(directory.resolve("first"), CONFIG + QUICK_RETENTION)) {
             first.start();
             KeptData data = new KeptData(first);
             data.fill();
             new KeptQueues(first).fill();
-            List<KeptFeature> features = features(first);
+            List<KeptFeature> features = features(first, NEWEST);
             for (KeptFeature feature : features) {
                 feature.fill();
             }
@@ -163,7 +213,40 @@ class OlderDataTest {
             first.kill();
             zip(first.data(), zip);
         }
-        String keep = System.getProperty("mortise.fixture", "");
+        return keep(zip, "mortise.fixture");
+    }
+
+    /** Like {@link #fill}, with {@code -Dmortise.ratisFixture=FILE}. */
+    private Path fillWithRatis() throws Exception {
+        Path zip = directory.resolve("data.zip");
+        try (BrokerProcess first = new BrokerProcess(directory.resolve("first"), ratisConfig())) {
+            first.start();
+            KeptData data = new KeptData(first);
+            data.fill();
+            new KeptQueues(first).fill();
+            first.stop();
+            first.start();
+            data.fillMore();
+            first.kill();
+            zip(first.data(), zip);
+        }
+        return keep(zip, "mortise.ratisFixture");
+    }
+
+    /** Returns the settings of a metadata group with one peer, on a free port. */
+    private static String ratisConfig() {
+        return """
+        metadata:
+          carrier: ratis
+          clusterId: AAAAAAAAQACAAAAAAAAAAQ
+          peers: ['0@127.0.0.1:%d']
+        """
+                .formatted(FreePorts.next());
+    }
+
+    /** Copies a fixture to the file that a system property names, if it is set. */
+    private static Path keep(Path zip, String property) throws IOException {
+        String keep = System.getProperty(property, "");
         if (!keep.isEmpty()) {
             Files.copy(zip, Path.of(keep));
         }

@@ -425,7 +425,7 @@ final class BrokerLifecycle implements AutoCloseable {
         Directories directories =
                 Directories.open(disks.primary(), disks.others(), states, identity, random);
         var opened = new TopicLogs(leadership -> newLogHost(states, directories, leadership));
-        closings.push(opened.logs()::close);
+        closings.push(opened.logs());
         // Queues protect their messages from retention only after they are recovered.
         opened.logs().retainOnlyWhen(readiness::areSessionsReplayed);
         plugins.register(

@@ -5,19 +5,18 @@ package io.mortise.kernel.cluster.ratis;
 
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.group.GroupLog.Position;
+import io.mortise.kernel.metadata.ratis.SafelyClosingStateMachine;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -31,7 +30,7 @@ import java.util.concurrent.locks.LockSupport;
  * Passes Ratis' entries and events to a {@link GroupLog.Listener}. The checkpoint appears to Ratis
  * as a snapshot without files, so that it applies only the entries after it.
  */
-final class ListenerStateMachine extends BaseStateMachine {
+final class ListenerStateMachine extends SafelyClosingStateMachine {
     private static final long RETRY_NANOS = 500_000;
     private static final CompletableFuture<Message> APPLIED =
             CompletableFuture.completedFuture(Message.EMPTY);
@@ -91,26 +90,6 @@ final class ListenerStateMachine extends BaseStateMachine {
                                 setLastAppliedTermIndex(checkpoint.last());
                             }
                         });
-    }
-
-    /**
-     * Ends the log's cache eviction thread. Ratis calls this method just before it closes the log,
-     * where version 3.3.0 joins that thread while holding a lock for which the thread may be
-     * waiting.
-     */
-    @Override
-    public void close() throws IOException {
-        String prefix = RaftGroupMemberId.valueOf(getId(), getGroupId()) + "-cacheEviction";
-        for (Thread thread : Thread.getAllStackTraces().keySet()) {
-            if (thread.getName().startsWith(prefix)) {
-                thread.interrupt();
-                try {
-                    thread.join();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            }
-        }
     }
 
     @Override

@@ -48,7 +48,7 @@ final class RatisGroupLogTest {
     }
 
     /**
-     * {@link ListenerStateMachine#close} finds this thread by name, to avoid a deadlock in Ratis.
+     * {@code SafelyClosingStateMachine} finds this thread by name, to avoid a deadlock in Ratis.
      */
     @Test
     void ratisNamesItsEvictionThreadAfterTheMember(@TempDir Path directory) throws IOException {

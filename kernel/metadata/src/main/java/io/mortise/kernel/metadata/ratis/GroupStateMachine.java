@@ -16,7 +16,6 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
@@ -33,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Adapts the metadata state machine to Ratis, which calls it from one thread at a time. */
-final class GroupStateMachine extends BaseStateMachine {
+final class GroupStateMachine extends SafelyClosingStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
 
     private final MetadataLog.StateMachine machine;

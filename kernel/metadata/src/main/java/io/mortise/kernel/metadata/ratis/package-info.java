@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The metadata log for two or more nodes, based on one Apache Ratis group. No other package uses
- * Ratis.
+ * The metadata log for two or more nodes, based on one Apache Ratis group. Only this package and
+ * {@code cluster.ratis} use Ratis.
  *
  * <p>Imports {@code config}, {@code metadata}, {@code runtime}.
  *

@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
  * equal replicas, also after a final power loss of all nodes.
  */
 final class ClusterRun {
-    /** What a run counts, so that a test can show that the runs reach these cases. */
+    /** Counters of rare events, so that a test can show that the runs reach them. */
     enum Event {
         FAILOVER,
         CRASH,

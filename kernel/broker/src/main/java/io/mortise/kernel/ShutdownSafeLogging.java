@@ -4,6 +4,7 @@ package io.mortise.kernel;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
 import java.util.logging.LogManager;
 
 /**
@@ -17,10 +18,14 @@ import java.util.logging.LogManager;
  */
 public final class ShutdownSafeLogging extends LogManager {
     /**
-     * Ratis warns several times a second while a peer is down, which the cluster reports once. The
-     * default is here, so that it also applies with the logging.properties of an earlier release.
+     * Ratis warns several times a second while a peer is down or the leader changes, which the
+     * cluster reports once. The default is here, so that it also applies with the
+     * logging.properties of an earlier release.
      */
-    private static final String RATIS_TRANSPORT_LEVEL = "org.apache.ratis.grpc.server.level";
+    private static final Set<String> QUIET_LEVELS =
+            Set.of(
+                    "org.apache.ratis.grpc.server.level",
+                    "org.apache.ratis.server.RaftServer$Division.level");
 
     private static volatile boolean ended;
 
@@ -33,7 +38,7 @@ public final class ShutdownSafeLogging extends LogManager {
     @Override
     public @Nullable String getProperty(String name) {
         String configured = super.getProperty(name);
-        return configured == null && name.equals(RATIS_TRANSPORT_LEVEL)
+        return configured == null && QUIET_LEVELS.contains(name)
                 ? "SEVERE"
                 : LogFormat.setting(name, configured);
     }

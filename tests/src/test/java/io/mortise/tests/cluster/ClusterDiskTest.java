@@ -156,6 +156,29 @@ class ClusterDiskTest {
     }
 
     @Test
+    void membersWhoseVotesAFullDiskEmptiedElectALeaderAgain() throws Exception {
+        int epoch = cluster.partition("data").leaderEpoch();
+        cluster.close();
+        for (int id : List.of(1, 2)) {
+            try (Stream<Path> files = Files.walk(cluster.data(id).resolve("cluster/raft"))) {
+                List<Path> records =
+                        files.filter(it -> it.getFileName().toString().startsWith("raft-meta"))
+                                .toList();
+                assertThat(records).hasSize(2);
+                for (Path record : records) {
+                    Files.write(record, new byte[0]);
+                }
+            }
+        }
+
+        cluster.start().awaitInSync();
+
+        cluster.produce("data", List.of("second"));
+        assertThat(cluster.read("data")).containsExactly("0=first", "1=second");
+        assertThat(cluster.partition("data").leaderEpoch()).isGreaterThan(epoch + 1000);
+    }
+
+    @Test
     void damageOnTheActiveNodeResetsNoSessionInTheCluster() throws Exception {
         int damaged = cluster.awaitActive();
         Mqtt5BlockingClient sleeper = cluster.mqtt("sleeper");

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Features whose behaviour differs in a cluster, on one cluster that fails over cleanly. */
@@ -243,6 +246,62 @@ class ClusterFeaturesTest {
                 .send();
         publisher.disconnect();
         assertThat(cluster.receive("member", 1)).containsExactly("job");
+    }
+
+    @Test
+    void deletingTopicsWithOffsetsDeletesTheOffsetsAndKeepsTheLeader() throws Exception {
+        List<String> names = List.of("gone1", "gone2", "gone3", "gone4");
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        for (String name : names) {
+            cluster.createTopic(name, Map.of());
+            offsets.put(new TopicPartition(name, 0), new OffsetAndMetadata(7));
+        }
+        long term = cluster.active().broker().metadataQuorum().term();
+        try (Admin admin = cluster.admin()) {
+            admin.alterConsumerGroupOffsets("readers", offsets).all().get();
+
+            admin.deleteTopics(names).all().get();
+
+            cluster.createTopic("gone1", Map.of());
+            assertThat(
+                            admin.listConsumerGroupOffsets("readers")
+                                    .partitionsToOffsetAndMetadata()
+                                    .get())
+                    .isEmpty();
+        }
+        assertThat(cluster.active().broker().metadataQuorum().term()).isEqualTo(term);
+    }
+
+    @Test
+    void offsetsThatOutliveTheirTopicDoNotApplyToItsSuccessor() throws Exception {
+        cluster.createTopic("reborn", Map.of());
+        var partition = new TopicPartition("reborn", 0);
+        try (Admin admin = cluster.admin()) {
+            admin.alterConsumerGroupOffsets(
+                            "survivors", Map.of(partition, new OffsetAndMetadata(7)))
+                    .all()
+                    .get();
+        }
+        // The coordinator misses the deletion, as it does when its node dies at that moment.
+        cluster.active().plugins().stop("protocol-kafka");
+        cluster.active()
+                .broker()
+                .topics()
+                .delete(cluster.partition("reborn").topic().id())
+                .toCompletableFuture()
+                .get();
+        cluster.active().plugins().start("protocol-kafka");
+
+        cluster.createTopic("reborn", Map.of());
+
+        try (var consumer =
+                new KafkaConsumer<>(
+                        Map.<String, Object>of(
+                                "bootstrap.servers", cluster.bootstrap(), "group.id", "survivors"),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            assertThat(consumer.committed(Set.of(partition)).get(partition)).isNull();
+        }
     }
 
     @Test

@@ -144,7 +144,7 @@ final class HistoryChecker {
         report(Rule.REORDERED, where, reordered.stream());
     }
 
-    /** Every offset that a client was told must hold the same record at the end. */
+    /** Every offset that a client observed must hold the same record at the end. */
     private void checkOffsets() {
         Set<Stored> stored = Set.copyOf(history.stored());
         report(

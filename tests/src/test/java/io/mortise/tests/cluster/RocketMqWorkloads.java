@@ -54,7 +54,7 @@ final class RocketMqWorkloads {
         System.setProperty("rocketmq.client.localOffsetStoreDir", files);
     }
 
-    /** How a message is sent. The name is the message's tag, by which a check is answered. */
+    /** The kind of a message. The name is the message's tag, by which a check is answered. */
     private enum Kind {
         PLAIN,
         DELAYED,

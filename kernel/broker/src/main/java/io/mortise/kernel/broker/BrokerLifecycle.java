@@ -179,21 +179,22 @@ final class BrokerLifecycle implements AutoCloseable {
     /**
      * Opens the peer link of a cluster's member.
      *
+     * @param lastFailure why the node was reopened, or null at the first opening
      * @return a stage that completes with the members when this node can {@link #join} them
      */
-    CompletionStage<List<Member>> connect() throws IOException {
+    CompletionStage<List<Member>> connect(@Nullable String lastFailure) throws IOException {
         CompletableFuture<?>[] opening =
                 node.topics().all().stream()
                         .map(BrokerTopic::opened)
                         .toArray(CompletableFuture<?>[]::new);
-        return member().connect(logs.logs(), describe())
+        return member().connect(logs.logs(), describe(lastFailure))
                 .thenCombine(CompletableFuture.allOf(opening), (members, _) -> members);
     }
 
-    private NodeDescription describe() {
+    private NodeDescription describe(@Nullable String lastFailure) {
         List<Endpoint> endpoints =
                 new ConfiguredListeners(options, options.config()).plannedEndpoints();
-        return new NodeDescription(version(), endpoints, options.sharedSettings());
+        return new NodeDescription(version(), endpoints, options.sharedSettings(), lastFailure);
     }
 
     /** Opens the control socket, so that the status is available without an active node. */

@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -73,13 +74,14 @@ final class MemberSupervisor implements AutoCloseable {
     private final KnownDamage damage = new KnownDamage();
     private final Clock clock;
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    private final CountDownLatch stop = new CountDownLatch(1);
     private volatile Events events = new Events();
     private volatile BrokerLifecycle current;
-    private volatile boolean stopping;
 
     // Used only by the supervising thread.
     private boolean hasJoined;
     private long delayMillis;
+    private @Nullable String lastFailure;
 
     /** Opens the node and its peer link. Does not wait for the other nodes. */
     MemberSupervisor(BrokerOptions options) throws IOException, InterruptedException {
@@ -106,7 +108,7 @@ final class MemberSupervisor implements AutoCloseable {
         events = fresh;
         var opened = new BrokerLifecycle(options, new BrokerLifecycle.Supervision(fresh, damage));
         try {
-            opened.connect()
+            opened.connect(lastFailure)
                     .whenComplete(
                             (members, failure) ->
                                     fresh.queue.add(
@@ -123,7 +125,12 @@ final class MemberSupervisor implements AutoCloseable {
     private void run() {
         try {
             while (supervise() && reopen()) {
-                LOG.info("Node {} is open again and rejoins its cluster", nodeId);
+                // The node waits while it is open, so that it can report its status.
+                LOG.info(
+                        "Node {} is open again, and tries to rejoin its cluster in {} ms",
+                        nodeId,
+                        delayMillis);
+                backOff();
             }
             terminated.complete(null);
         } catch (InterruptedException | RuntimeException | Error failed) {
@@ -141,7 +148,7 @@ final class MemberSupervisor implements AutoCloseable {
     private boolean supervise() throws InterruptedException {
         long openedNanos = clock.nanoTime();
         String why = null;
-        while (why == null && !stopping) {
+        while (why == null && !stopping()) {
             why =
                     switch (events.queue.take()) {
                         case Founded it -> join(it.members());
@@ -156,6 +163,7 @@ final class MemberSupervisor implements AutoCloseable {
             return false;
         }
         LOG.warn("Node {} leaves its cluster and reopens, because {}", nodeId, why);
+        lastFailure = why;
         current.abandon();
         if (clock.nanoTime() - openedNanos > STABLE_NANOS) {
             delayMillis = 0;
@@ -220,13 +228,7 @@ final class MemberSupervisor implements AutoCloseable {
      * Opens the node again, with growing delays while it keeps failing. Returns false at a stop.
      */
     private boolean reopen() throws InterruptedException {
-        while (true) {
-            var waiting = new Events();
-            events = waiting;
-            if (stopping || waiting.queue.poll(delayMillis, TimeUnit.MILLISECONDS) != null) {
-                return false;
-            }
-            delayMillis = Math.clamp(2 * delayMillis, FIRST_DELAY_MILLIS, MAX_DELAY_MILLIS);
+        while (!stopping()) {
             try {
                 current = open();
                 return true;
@@ -238,8 +240,20 @@ final class MemberSupervisor implements AutoCloseable {
                         failed instanceof RefusedException
                                 ? failed.getMessage()
                                 : PlainFailure.text(failed));
+                backOff();
             }
         }
+        return false;
+    }
+
+    /** Waits for the current delay or a stop, and doubles the delay. */
+    private void backOff() throws InterruptedException {
+        var _ = stop.await(delayMillis, TimeUnit.MILLISECONDS);
+        delayMillis = Math.clamp(2 * delayMillis, FIRST_DELAY_MILLIS, MAX_DELAY_MILLIS);
+    }
+
+    private boolean stopping() {
+        return stop.getCount() == 0;
     }
 
     private static RefusedException refusal(Throwable failure) {
@@ -258,7 +272,7 @@ final class MemberSupervisor implements AutoCloseable {
     /** Stops the node and waits for that. An active node drains and hands its leadership over. */
     @Override
     public void close() {
-        stopping = true;
+        stop.countDown();
         events.queue.add(new Stop());
         terminated.exceptionally(_ -> null).join();
     }

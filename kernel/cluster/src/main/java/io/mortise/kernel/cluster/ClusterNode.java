@@ -114,7 +114,9 @@ public final class ClusterNode implements AutoCloseable {
         replicator.onDamage(this::damaged);
         this.registry = new NodeRegistry(replicator.metadata());
         this.view = new ClusterView(config.peers(), nodeId);
-        this.status = new ClusterStatus(-1, 0, 0, -1, List.of(), List.of());
+        this.status =
+                new ClusterStatus(
+                        -1, 0, 0, -1, List.of(), List.of("this node is opening its logs"));
         this.replicas =
                 new ReplicaSet(config.peers().stream().map(Peer::id).toList(), List.of(nodeId));
     }
@@ -256,6 +258,7 @@ public final class ClusterNode implements AutoCloseable {
                 replicator.appliedIndex(),
                 logs.fullDisks().stream().findFirst().orElse(null),
                 damage.describe(replicator.replicas()),
+                self.lastFailure(),
                 logs.engines().keySet(),
                 self.endpoints(),
                 self.settings());

@@ -145,7 +145,9 @@ final class ClusterView {
                             + ". The other nodes keep their Raft logs until it returns");
             return;
         }
-        if (!member.inSync() && group.leader() >= 0) {
+        if (report.role().equals("opening") && report.lastFailure() != null) {
+            warnings.add(node + " is reopening, because " + report.lastFailure());
+        } else if (!member.inSync() && group.leader() >= 0) {
             warnings.add(
                     node
                             + " has not caught up with the active node; if that persists, see its"

@@ -5,17 +5,23 @@ package io.mortise.kernel.cluster;
 
 import io.mortise.spi.broker.Broker.Endpoint;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 
 /**
- * The facts about a node that do not change while it runs.
+ * The facts about a node that do not change while it is open.
  *
  * @param endpoints the addresses at which clients reach the node while it is active
  * @param settings the settings that should be equal on all nodes, by their name in messages
+ * @param lastFailure why the node left its cluster before this opening, or null if it has not
  */
 public record NodeDescription(
-        String version, List<Endpoint> endpoints, Map<String, String> settings) {
+        String version,
+        List<Endpoint> endpoints,
+        Map<String, String> settings,
+        @Nullable String lastFailure) {
     public NodeDescription {
         endpoints = List.copyOf(endpoints);
         settings = Map.copyOf(settings);

@@ -33,6 +33,7 @@ final class ClusterViewTest {
                 0,
                 null,
                 null,
+                null,
                 Set.of(),
                 List.of(),
                 Map.of("topics.defaults", defaults));

@@ -3,8 +3,11 @@
 package io.mortise.kernel.listener;
 
 import io.mortise.kernel.listener.Transport.LoopThreads;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 
@@ -18,11 +21,13 @@ public final class DedicatedLoop implements AutoCloseable {
     private final Transport transport = Transport.best();
     private final LoopThreads threads;
     private final EventLoopGroup group;
+    private final ChannelGroup channels;
 
     /** Creates a loop whose thread is named {@code mortise-<name>-1}. */
     public DedicatedLoop(String name) {
         threads = new LoopThreads(name, DedicatedLoop.class.getClassLoader());
         group = transport.group(1, threads);
+        channels = new DefaultChannelGroup(group.next(), true);
     }
 
     public EventLoop eventLoop() {
@@ -40,12 +45,23 @@ public final class DedicatedLoop implements AutoCloseable {
     }
 
     /**
-     * Closes all channels of the loop and joins its thread, without a quiet period. An interrupt
-     * does not end the wait, because callers rely on the ports being free. Must not be called on
-     * the loop.
+     * Makes {@link #close} close a registered channel. Netty does not always close the channels of
+     * a loop that shuts down without a quiet period.
+     */
+    public void track(Channel channel) {
+        channels.add(channel);
+    }
+
+    /**
+     * Closes the tracked channels and joins the thread, without a quiet period. An interrupt does
+     * not end the wait, because callers rely on the ports being free. Must not be called on the
+     * loop.
      */
     @Override
     public void close() {
+        if (!group.isShuttingDown()) {
+            channels.close().awaitUninterruptibly(JOIN_TIMEOUT.toMillis());
+        }
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS)
                 .awaitUninterruptibly(JOIN_TIMEOUT.toMillis());
         try {

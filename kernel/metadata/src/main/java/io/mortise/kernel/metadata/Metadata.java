@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 
@@ -68,7 +67,7 @@ public final class Metadata implements AutoCloseable {
     }
 
     private final MetadataLog log;
-    private final Executor completions;
+
     private final ReentrantLock applying = new ReentrantLock();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final CommandQueue commands;
@@ -78,7 +77,7 @@ public final class Metadata implements AutoCloseable {
 
     private Metadata(MetadataLog log, Scheduler scheduler, RandomGenerator random) {
         this.log = log;
-        this.completions = log.sharesApplyingThread() ? scheduler::execute : Runnable::run;
+
         String proposer = Long.toHexString(random.nextLong());
         this.commands = new CommandQueue(log, scheduler, this::image, proposer);
     }
@@ -265,7 +264,7 @@ public final class Metadata implements AutoCloseable {
                 MetadataImage after = Replay.apply(before, entry.records());
                 publish(after.withVersion(before.version() + 1), entry.records());
             }
-            completions.execute(() -> commands.applied(entry.proposal(), stale));
+            commands.applied(entry.proposal(), stale);
         }
 
         @Override

@@ -47,14 +47,6 @@ public interface MetadataLog extends AutoCloseable {
         return null;
     }
 
-    /**
-     * Returns true if the thread that applies entries also applies those of the partitions, so that
-     * the callers of commands must not run on it.
-     */
-    default boolean sharesApplyingThread() {
-        return false;
-    }
-
     /** Stops applying entries. Committed entries remain stored. */
     @Override
     void close() throws IOException;

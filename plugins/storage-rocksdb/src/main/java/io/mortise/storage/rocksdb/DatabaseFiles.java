@@ -56,10 +56,9 @@ final class DatabaseFiles {
         LOADING.lock();
         try {
             if (!loaded) {
-                files.createDirectories(NATIVE);
-                clearNative();
-                NativeLibraryLoader.getInstance().loadLibrary(directory.resolve(NATIVE).toString());
-                clearNative();
+                for (int slot = 0; !tryLoad(slot == 0 ? NATIVE : NATIVE + "-" + slot); slot++) {
+                    System.gc(); // frees the slots of stopped class loaders for the next start
+                }
                 loaded = true;
             }
         } catch (RuntimeException | UnsatisfiedLinkError missing) {
@@ -73,9 +72,30 @@ final class DatabaseFiles {
         }
     }
 
-    private void clearNative() throws IOException {
-        for (String name : files.list(NATIVE)) {
-            files.delete(NATIVE + "/" + name);
+    /**
+     * Loads the library from a folder. Returns false if an earlier start of the plugin has used
+     * that path, because the JVM binds it to that start's class loader until the loader is
+     * collected.
+     */
+    private boolean tryLoad(String folder) throws IOException {
+        files.createDirectories(folder);
+        clear(folder);
+        try {
+            NativeLibraryLoader.getInstance().loadLibrary(directory.resolve(folder).toString());
+            return true;
+        } catch (UnsatisfiedLinkError e) {
+            if (String.valueOf(e.getMessage()).contains("in another classloader")) {
+                return false;
+            }
+            throw e;
+        } finally {
+            clear(folder);
+        }
+    }
+
+    private void clear(String folder) throws IOException {
+        for (String name : files.list(folder)) {
+            files.delete(folder + "/" + name);
         }
     }
 }

@@ -102,6 +102,7 @@ public final class PeerClient {
                             new ResponseHandler());
             // Registration completes at once, because this is the channel's event loop.
             watch(loop.eventLoop().register(channel));
+            loop.track(channel);
             watch(channel.connect(address));
         } catch (RuntimeException noSocket) {
             fail(noSocket);

@@ -112,6 +112,7 @@ public final class PeerLink implements AutoCloseable {
         if (!bound.isSuccess()) {
             throw bindRefusal(host, port, String.valueOf(bound.cause().getMessage()));
         }
+        loop.track(bound.channel());
     }
 
     private static RefusedException bindRefusal(String host, int port, String cause) {
@@ -129,6 +130,7 @@ public final class PeerLink implements AutoCloseable {
     }
 
     private void accept(Channel channel) {
+        loop.track(channel);
         if (connections >= MAX_CONNECTIONS) {
             LOG.debug("Closing {}: the peer link has {} connections", channel, connections);
             var _ = channel.close();

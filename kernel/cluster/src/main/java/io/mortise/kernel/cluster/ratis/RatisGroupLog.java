@@ -11,7 +11,6 @@ import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Registration;
-import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.apache.ratis.conf.Parameters;
@@ -57,12 +56,10 @@ public final class RatisGroupLog implements GroupLog {
 
     private static final String DIRECTORY = "raft";
 
-    /** An empty file beside the log that records that this member may have voted. */
-    private static final String JOINED = "joined";
-
     private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final DiskFileLayer files;
+    private final TermFile termFile;
     private final List<Member> members;
     private final RaftGroupId groupId;
 
@@ -77,7 +74,7 @@ public final class RatisGroupLog implements GroupLog {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile @Nullable Running running;
-    private volatile @Nullable Registration watching;
+    private volatile List<Registration> tasks = List.of();
     private volatile long purgedIndex = -1;
 
     private record Running(
@@ -97,6 +94,7 @@ public final class RatisGroupLog implements GroupLog {
             int electionTimeoutMillis,
             Scheduler scheduler) {
         this.files = files;
+        this.termFile = new TermFile(files);
         this.members = List.copyOf(members);
         this.groupId = groupId(members);
         this.segments = DIRECTORY + "/" + groupId.getUuid() + "/current";
@@ -118,8 +116,9 @@ public final class RatisGroupLog implements GroupLog {
         ExitUtils.disableSystemExit(); // Ratis would end the process if its port is in use
         boolean formatted = files.exists(segments + "/raft-meta");
         if (formatted) {
+            termFile.recoverVote(segments, self.raftId());
             SegmentInspection.truncateTornEntry(files, segments);
-        } else if (files.exists(JOINED)) {
+        } else if (termFile.exists()) {
             throw new IOException(
                     "its Raft log in "
                             + files.root().resolve(DIRECTORY)
@@ -130,10 +129,10 @@ public final class RatisGroupLog implements GroupLog {
         try {
             server = newServer(machine, formatted);
             RaftServer.Division division = server.getDivision(groupId);
-            recordJoining();
             running = new Running(server, division, machine);
             requireEntriesAfter(applied);
             server.start();
+            termFile.save(division.getInfo().getCurrentTerm());
             TermIndex last = division.getRaftLog().getLastEntryTermIndex();
             if (last != null && last.getIndex() < applied.index()) {
                 throw new IOException(
@@ -155,7 +154,10 @@ public final class RatisGroupLog implements GroupLog {
                                     + PlainFailure.text(rootCause(e)),
                             e);
         }
-        watching = scheduler.repeat(this::watch, WATCH_NANOS);
+        tasks =
+                List.of(
+                        scheduler.repeat(this::watch, WATCH_NANOS),
+                        scheduler.repeat(this::saveTerm, WATCH_NANOS));
     }
 
     private RaftServer newServer(ListenerStateMachine machine, boolean formatted)
@@ -195,13 +197,6 @@ public final class RatisGroupLog implements GroupLog {
         return cause == null ? failure : rootCause(cause);
     }
 
-    private void recordJoining() throws IOException {
-        if (!files.exists(JOINED)) {
-            files.open(JOINED, OpenMode.CREATE_NEW).close();
-            files.forceDirectory("");
-        }
-    }
-
     /** Checks, by the names of the segments, that the log continues where the checkpoint ends. */
     private void requireEntriesAfter(Position applied) throws IOException {
         long first =
@@ -231,6 +226,18 @@ public final class RatisGroupLog implements GroupLog {
             now.machine().end("its Raft server has closed after an error");
         } else if (leaderTerm >= 0 && (!info.isLeader() || info.getCurrentTerm() != leaderTerm)) {
             now.machine().end("it lost the leadership of term " + leaderTerm);
+        }
+    }
+
+    private void saveTerm() {
+        Running now = running;
+        if (now == null) {
+            return;
+        }
+        try {
+            termFile.save(now.division().getInfo().getCurrentTerm());
+        } catch (IOException e) {
+            now.machine().end("its Raft term cannot be saved: " + PlainFailure.text(e));
         }
     }
 
@@ -376,10 +383,7 @@ public final class RatisGroupLog implements GroupLog {
     public void close() throws IOException {
         Running now = running;
         running = null;
-        Registration watch = watching;
-        if (watch != null) {
-            watch.close();
-        }
+        tasks.forEach(Registration::close);
         if (now != null) {
             now.machine().detach();
             now.server().close();

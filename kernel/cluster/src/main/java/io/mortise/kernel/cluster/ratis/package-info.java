@@ -4,7 +4,7 @@
  * The group log on Apache Ratis. Only this package and {@code metadata.ratis} use Ratis.
  *
  * <p>Imports {@code cluster.group}, {@code cluster.member}, {@code cluster.peer}, {@code config},
- * {@code metadata.ratis}, {@code runtime}.
+ * {@code directory}, {@code metadata.ratis}, {@code runtime}.
  */
 @NullMarked
 package io.mortise.kernel.cluster.ratis;

@@ -54,11 +54,6 @@ final class ReplicatedMetadataLog implements MetadataLog {
     }
 
     @Override
-    public boolean sharesApplyingThread() {
-        return true;
-    }
-
-    @Override
     public void snapshot() throws IOException {
         local.snapshot();
     }

@@ -28,9 +28,11 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -100,6 +102,9 @@ public final class Replicator implements Replication, AutoCloseable {
 
     /** Held while a checkpoint is prepared, so that none is written after {@link #close}. */
     private final ReentrantLock checkpointing = new ReentrantLock();
+
+    /** The progress before each metadata entry that the leader has yet to store, oldest first. */
+    private final Queue<Progress> unstoredMetadata = new ConcurrentLinkedQueue<>();
 
     private volatile Role role = Role.OPENING;
     private volatile @Nullable GroupLog group;
@@ -227,7 +232,9 @@ public final class Replicator implements Replication, AutoCloseable {
     /** Returns true unless this node is the leader and has operations that are not committed. */
     public boolean isIdle() {
         EntryProposer current = proposer;
-        return role != Role.ACTIVE || current == null || current.isIdle();
+        return role != Role.ACTIVE
+                || current == null
+                || (current.isIdle() && unstoredMetadata.isEmpty());
     }
 
     // Replication.
@@ -335,7 +342,42 @@ public final class Replicator implements Replication, AutoCloseable {
         return created;
     }
 
+    /**
+     * Applies a committed metadata entry. On the leader that happens in a separate task, because
+     * listeners and the callers of commands may wait for an append, which only the applying thread
+     * can commit. The order holds, since the next entry is proposed only after this one is applied.
+     */
     private void applyMetadata(byte[] entry) {
+        if (proposer == null) {
+            storeMetadata(entry);
+            return;
+        }
+        unstoredMetadata.add(applier.progress());
+        scheduler.execute(
+                () -> {
+                    try {
+                        storeMetadata(entry);
+                        unstoredMetadata.remove();
+                    } catch (RuntimeException e) {
+                        failed("its metadata cannot be stored: " + cause(e).getMessage());
+                    }
+                });
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+    }
+
+    /** Returns the point up to which all entries are applied and their metadata is stored. */
+    private Progress storedProgress() {
+        Progress applied = applier.progress();
+        Progress beforeMetadata = unstoredMetadata.peek();
+        return beforeMetadata == null ? applied : beforeMetadata;
+    }
+
+    private void storeMetadata(byte[] entry) {
         metadataLog.applyCommitted(entry);
         String fault = metadata.fault();
         if (fault != null) {
@@ -356,8 +398,7 @@ public final class Replicator implements Replication, AutoCloseable {
             try {
                 return applyEntry(position, entry.slice(), own);
             } catch (RuntimeException | OutOfMemoryError e) {
-                Throwable cause =
-                        e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
+                Throwable cause = cause(e);
                 LOG.error("Cannot apply entry {} of the cluster's log", position.index(), cause);
                 failed("entry " + position.index() + " cannot be applied: " + cause.getMessage());
                 return true;
@@ -432,7 +473,7 @@ public final class Replicator implements Replication, AutoCloseable {
         try {
             GroupLog log = group;
             if (role != Role.ENDED && log != null) {
-                checkpointer.advance(applier.progress(), applier.appliedBytes());
+                checkpointer.advance(storedProgress(), applier.appliedBytes());
                 log.purge(checkpointer.written().progress().position());
             }
         } catch (IOException e) {

@@ -52,6 +52,7 @@ final class TestCluster implements AutoCloseable {
                 nodeId,
                 null,
                 null,
+                null,
                 Set.of("segment"),
                 List.of(endpoint),
                 Map.of("a", "b"));

@@ -4,10 +4,12 @@ package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.coordinator.GroupCoordinators;
 import io.mortise.protocol.kafka.coordinator.Groups;
+import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -75,10 +77,11 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
             refused.topics().add(failed(asked, absent, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         }
         if (!present.isEmpty()) {
+            // The id tells this topic's offsets from those of a later topic with the same name.
             known.add(
                     new OffsetCommitRequestTopic()
                             .setName(topic.name())
-                            .setTopicId(asked.topicId())
+                            .setTopicId(TopicIds.kafka(topic.id()))
                             .setPartitions(present));
         }
     }
@@ -106,8 +109,9 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
             topics.stream()
                     .filter(
                             t ->
-                                    t.name().equals(topic.name())
-                                            && t.topicId().equals(topic.topicId()))
+                                    topic.topicId().equals(Uuid.ZERO_UUID)
+                                            ? t.name().equals(topic.name())
+                                            : t.topicId().equals(topic.topicId()))
                     .findFirst()
                     .ifPresentOrElse(
                             same -> same.partitions().addAll(topic.partitions()),

@@ -155,7 +155,8 @@ public final class OffsetFetchHandler extends GroupHandler<OffsetFetchRequestDat
             } else if (!Access.describeTopic(request.connection().identity(), name)) {
                 refused.add(failed(topic, Errors.TOPIC_AUTHORIZATION_FAILED));
             } else {
-                known.add(topic.duplicate().setName(name));
+                // With the id, the coordinator hides offsets that a crash left of a deleted topic.
+                known.add(topic.duplicate().setName(name).setTopicId(id(request, name)));
             }
         }
         return known;

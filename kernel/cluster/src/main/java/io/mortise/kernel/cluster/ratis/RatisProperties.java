@@ -21,6 +21,7 @@ final class RatisProperties {
     static final int REQUEST_BYTES = 4 << 20;
 
     private static final int SEGMENT_BYTES = 8 << 20;
+    private static final int PREALLOCATED_BYTES = 1 << 20;
     private static final int QUEUE_BYTES = 16 << 20;
 
     private RatisProperties() {}
@@ -67,8 +68,7 @@ final class RatisProperties {
         // Otherwise Ratis writes and forces a further entry for every commit.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, bytes(SEGMENT_BYTES));
-        RaftServerConfigKeys.Log.setPreallocatedSize(
-                properties, bytes(Integer.getInteger("tune.prealloc", 1 << 20)));
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, bytes(PREALLOCATED_BYTES));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, bytes(3 * SEGMENT_BYTES));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, bytes(QUEUE_BYTES));
@@ -82,8 +82,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, bytes(REQUEST_BYTES));
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
-                properties,
-                TimeDuration.valueOf(Integer.getInteger("tune.wait", 100), TimeUnit.MICROSECONDS));
+                properties, TimeDuration.valueOf(100, TimeUnit.MICROSECONDS));
         // A delay above the heartbeat interval would leave a follower without entries (RATIS-2523).
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(
                 properties, "1ms,10," + electionTimeoutMillis / 4 + "ms," + Integer.MAX_VALUE / 2);

@@ -36,7 +36,7 @@ public record ReplicationOptions(
     public static ReplicationOptions of(int electionTimeoutMillis) {
         return new ReplicationOptions(
                 1 << 20,
-                Integer.getInteger("tune.flight", 4),
+                4,
                 TimeUnit.SECONDS.toNanos(10),
                 64 << 20,
                 TimeUnit.MILLISECONDS.toNanos(Math.max(10_000, 5L * electionTimeoutMillis)),

@@ -50,7 +50,8 @@ final class ClusterKeyCommand implements Callable<Integer> {
                 file == null ? directory.resolve("cluster.key") : file.toAbsolutePath().normalize();
         write(target);
         PrintWriter out = Printable.writer(requireNonNull(spec).commandLine().getOut());
-        out.println("Created " + target + ". Keep it secret: anyone with this file can act as a node.");
+        out.println(
+                "Created " + target + ". Keep it secret: anyone with this file can act as a node.");
         out.println("1. Copy it to the configuration directory of every node.");
         out.println("2. On each node, make the user that runs the broker its owner.");
         out.println("3. Add this to the section 'cluster' of each node's mortise.yaml:");

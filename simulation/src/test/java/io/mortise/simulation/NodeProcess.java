@@ -9,6 +9,7 @@ import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.metadata.LocalMetadataLog;
+import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.postings.Postings;
@@ -272,6 +273,7 @@ final class NodeProcess {
         try {
             replicator.close();
             closeLogs();
+            requireNoPendingCommand();
             replicator.metadata().close();
         } catch (IOException e) {
             // The disk has failed. The next opening must recover from that as from a kill.
@@ -298,6 +300,19 @@ final class NodeProcess {
         topics.close();
         logs.close();
         settle();
+    }
+
+    /** A metadata command that never completes would block the real node's supervisor. */
+    private void requireNoPendingCommand() {
+        CompletableFuture<Boolean> last =
+                replicator
+                        .metadata()
+                        .change(_ -> new Metadata.Change<>(List.of(), true))
+                        .toCompletableFuture();
+        settle();
+        if (!last.isDone()) {
+            throw new Violation(this + ": a metadata command does not complete");
+        }
     }
 
     private void settle() {

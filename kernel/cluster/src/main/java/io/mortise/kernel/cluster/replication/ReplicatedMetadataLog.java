@@ -20,6 +20,7 @@ import java.util.function.Function;
 final class ReplicatedMetadataLog implements MetadataLog {
     private final MetadataLog local;
     private final Function<ByteBuffer, CompletionStage<Void>> proposer;
+    private volatile CompletionStage<Void> stored = CompletableFuture.completedFuture(null);
 
     /**
      * Creates the log.
@@ -39,6 +40,7 @@ final class ReplicatedMetadataLog implements MetadataLog {
     @Override
     public CompletionStage<Void> propose(byte[] entry) {
         return proposer.apply(Operations.metadata(entry))
+                .thenCompose(_ -> stored)
                 .exceptionallyCompose(
                         _ ->
                                 CompletableFuture.failedFuture(
@@ -46,6 +48,11 @@ final class ReplicatedMetadataLog implements MetadataLog {
                                                 Reason.METADATA_UNAVAILABLE,
                                                 "this node is not the leader of its cluster any"
                                                         + " more. Try again")));
+    }
+
+    /** Makes the proposal that is being applied fail if its entry is not stored afterwards. */
+    void completeProposalAfter(CompletionStage<Void> storing) {
+        stored = storing;
     }
 
     /** Stores and applies a committed entry, or throws. Blocks. */

@@ -353,15 +353,21 @@ public final class Replicator implements Replication, AutoCloseable {
             return;
         }
         unstoredMetadata.add(applier.progress());
-        scheduler.execute(
-                () -> {
-                    try {
-                        storeMetadata(entry);
-                        unstoredMetadata.remove();
-                    } catch (RuntimeException e) {
-                        failed("its metadata cannot be stored: " + cause(e).getMessage());
-                    }
-                });
+        metadataLog.completeProposalAfter(
+                CompletableFuture.runAsync(() -> storeOnLeader(entry), scheduler::execute));
+    }
+
+    private void storeOnLeader(byte[] entry) {
+        if (role == Role.ENDED) {
+            throw notLeader(); // the logs are closing, and the next opening applies the entry
+        }
+        try {
+            storeMetadata(entry);
+            unstoredMetadata.remove();
+        } catch (RuntimeException e) {
+            failed("its metadata cannot be stored: " + cause(e).getMessage());
+            throw e;
+        }
     }
 
     private static Throwable cause(Throwable failure) {

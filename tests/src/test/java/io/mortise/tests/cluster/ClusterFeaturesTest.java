@@ -323,6 +323,12 @@ class ClusterFeaturesTest {
         int active = cluster.awaitActive();
         int passive = cluster.passive();
 
+        Await.until(
+                "a status without warnings",
+                () -> {
+                    String status = cluster.command(active, "cluster status");
+                    return status.contains(" active ") && !status.contains("warning");
+                });
         assertThat(cluster.command(active, "cluster status"))
                 .containsPattern(active + " +127.0.0.1:\\d+ +active +yes")
                 .containsPattern(passive + " +127.0.0.1:\\d+ +passive +yes")
@@ -332,8 +338,14 @@ class ClusterFeaturesTest {
                 () ->
                         cluster.command(passive, "topic list")
                                 .contains("run the command on node " + active));
-        assertThat(cluster.command(passive, "cluster status"))
-                .containsPattern(active + " +127.0.0.1:\\d+ +active");
+        // Each node polls the others for their roles, so its view lags.
+        Await.until(
+                "the passive node shows the active one",
+                () ->
+                        cluster.command(passive, "cluster status")
+                                .lines()
+                                .anyMatch(
+                                        it -> it.matches(active + " +127.0.0.1:\\d+ +active .*")));
         assertThat(cluster.command(active, "plugin uninstall protocol-mqtt"))
                 .contains("not supported yet");
         assertThat(cluster.command(active, "plugin stop storage-memory"))

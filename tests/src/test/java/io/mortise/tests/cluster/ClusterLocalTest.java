@@ -45,7 +45,7 @@ class ClusterLocalTest {
             assertThat(ChildProcess.run(status))
                     .anyMatch(line -> line.matches(successor + " .* active .*"));
 
-            List<ProcessHandle> nodes = local.process().descendants().toList();
+            List<ProcessHandle> nodes = local.process().children().toList();
             local.process().toHandle().destroy();
             local.exitCode();
             assertThat(nodes).hasSizeGreaterThanOrEqualTo(2).noneMatch(ProcessHandle::isAlive);

@@ -440,26 +440,16 @@ final class BrokerLifecycle implements AutoCloseable {
             DiskFileLayer states, Directories directories, LeadershipListener leadership) {
         Consumer<EngineWriter> threads =
                 writer -> DedicatedThreads.start("mortise-writer-" + writer.name(), writer);
-        return cluster == null
-                ? new LogHost(
-                        options.partitions(),
-                        clock,
-                        scheduler,
-                        states,
-                        directories,
-                        metrics.kernel(),
-                        threads,
-                        leadership)
-                : new LogHost(
-                        options.partitions(),
-                        clock,
-                        scheduler,
-                        states,
-                        directories,
-                        metrics.kernel(),
-                        threads,
-                        leadership,
-                        cluster.replicator().replicas());
+        return new LogHost(
+                options.partitions(),
+                clock,
+                scheduler,
+                states,
+                directories,
+                metrics.kernel(),
+                threads,
+                leadership,
+                cluster == null ? null : cluster.replicator().replicas());
     }
 
     private Alarms openAlarms() {

@@ -124,22 +124,14 @@ public final class LogHost implements AutoCloseable {
             Metrics metrics,
             Consumer<EngineWriter> threads,
             LeadershipListener leadership) {
-        this(
-                options,
-                clock,
-                scheduler,
-                files,
-                directories,
-                metrics,
-                threads,
-                leadership,
-                new LocalCommitRule(),
-                null);
+        this(options, clock, scheduler, files, directories, metrics, threads, leadership, null);
     }
 
     /**
-     * Creates a host for a member of a cluster. Its logs open as followers, and lead after {@link
-     * #promote}.
+     * Creates a host whose logs may be replicated.
+     *
+     * @param replicas the registry of a cluster's member, or null for a single node. A member's
+     *     logs open as followers, and lead after {@link #promote}
      */
     public LogHost(
             PartitionOptions options,
@@ -150,7 +142,7 @@ public final class LogHost implements AutoCloseable {
             Metrics metrics,
             Consumer<EngineWriter> threads,
             LeadershipListener leadership,
-            Replicas replicas) {
+            @Nullable Replicas replicas) {
         this(
                 options,
                 clock,
@@ -160,7 +152,7 @@ public final class LogHost implements AutoCloseable {
                 metrics,
                 threads,
                 leadership,
-                (_, _, _, _) -> false,
+                replicas == null ? new LocalCommitRule() : (_, _, _, _) -> false,
                 replicas);
     }
 

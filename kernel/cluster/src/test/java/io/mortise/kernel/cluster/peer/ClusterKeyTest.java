@@ -7,14 +7,12 @@ import static io.mortise.kernel.cluster.peer.TestKeys.SECOND;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mortise.spi.RefusedException;
 
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
 import org.apache.ratis.thirdparty.io.netty.channel.embedded.EmbeddedChannel;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
@@ -67,7 +65,7 @@ final class ClusterKeyTest {
     @ParameterizedTest
     @EnumSource(names = {"JDK", "OPENSSL"})
     void authenticatesBothSidesWithTheTlsOfRatis(SslProvider provider) throws Exception {
-        assumeTrue(provider == SslProvider.JDK || OpenSsl.isAvailable());
+
         ClusterKey key = TestKeys.load(directory, FIRST);
         ClusterKey other = TestKeys.load(directory, SECOND);
         assertThat(handshake(provider, key, key)).isTrue();

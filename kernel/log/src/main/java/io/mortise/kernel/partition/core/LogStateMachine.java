@@ -398,7 +398,6 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                     storage = opened;
                     logStart = opened.startOffset();
                     startAt(opened.endOffset(), recovered);
-
                     heldBack = holdsBack;
                 });
         startAdvanced(start);

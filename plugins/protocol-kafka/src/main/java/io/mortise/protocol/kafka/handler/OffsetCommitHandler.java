@@ -77,7 +77,7 @@ public final class OffsetCommitHandler extends GroupHandler<OffsetCommitRequestD
             refused.topics().add(failed(asked, absent, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         }
         if (!present.isEmpty()) {
-            // The id tells this topic's offsets from those of a later topic with the same name.
+            // The id keeps these offsets from applying to a later topic with the same name.
             known.add(
                     new OffsetCommitRequestTopic()
                             .setName(topic.name())

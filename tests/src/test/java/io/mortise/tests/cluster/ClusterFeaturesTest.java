@@ -323,33 +323,32 @@ class ClusterFeaturesTest {
         int active = cluster.awaitActive();
         int passive = cluster.passive();
 
+        // Each node polls the others for their roles, so its view lags.
         Await.until(
-                "a status without warnings",
+                "a status with the current roles and without warnings",
                 () -> {
                     String status = cluster.command(active, "cluster status");
-                    return status.contains(" active ") && !status.contains("warning");
+                    return showsInSync(status, active, "active")
+                            && showsInSync(status, passive, "passive")
+                            && !status.contains("warning");
                 });
-        assertThat(cluster.command(active, "cluster status"))
-                .containsPattern(active + " +127.0.0.1:\\d+ +active +yes")
-                .containsPattern(passive + " +127.0.0.1:\\d+ +passive +yes")
-                .doesNotContain("warning");
         Await.until(
                 "the passive node knows the active one",
                 () ->
                         cluster.command(passive, "topic list")
                                 .contains("run the command on node " + active));
-        // Each node polls the others for their roles, so its view lags.
         Await.until(
                 "the passive node shows the active one",
-                () ->
-                        cluster.command(passive, "cluster status")
-                                .lines()
-                                .anyMatch(
-                                        it -> it.matches(active + " +127.0.0.1:\\d+ +active .*")));
+                () -> showsInSync(cluster.command(passive, "cluster status"), active, "active"));
         assertThat(cluster.command(active, "plugin uninstall protocol-mqtt"))
                 .contains("not supported yet");
         assertThat(cluster.command(active, "plugin stop storage-memory"))
                 .contains("not supported yet");
+    }
+
+    private static boolean showsInSync(String status, int node, String role) {
+        return status.lines()
+                .anyMatch(it -> it.matches(node + " +127.0.0.1:\\d+ +" + role + " +yes .*"));
     }
 
     @Test

@@ -96,7 +96,8 @@ final class ClusterView {
 
     private NodeStatus describe(Peer peer, PeerStatus state, GroupStatus group, long nowNanos) {
         NodeReport report = state.report();
-        String role = !state.reachable() || report == null ? UNREACHABLE : report.role();
+        String role =
+                !state.reachable() || report == null ? UNREACHABLE : role(peer, report, group);
         long commitIndex = group.commitIndexes().getOrDefault(peer.id(), -1L);
         boolean inGroup = role.equals("active") || role.equals("passive");
         boolean caughtUp = hasCaughtUp(peer.id(), commitIndex, group, nowNanos);
@@ -107,6 +108,13 @@ final class ClusterView {
                 report == null ? null : report.version(),
                 commitIndex,
                 inGroup && caughtUp);
+    }
+
+    /** Returns a node's role. A deposed node reopens, although its last report may not say so. */
+    private static String role(Peer peer, NodeReport report, GroupStatus group) {
+        boolean deposed =
+                group.leader() >= 0 && group.leader() != peer.id() && report.term() <= group.term();
+        return report.role().equals("active") && deposed ? "opening" : report.role();
     }
 
     private boolean hasCaughtUp(int id, long commitIndex, GroupStatus group, long nowNanos) {

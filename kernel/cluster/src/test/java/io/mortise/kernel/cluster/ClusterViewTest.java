@@ -77,6 +77,15 @@ final class ClusterViewTest {
     }
 
     @Test
+    void aDeposedNodeWhoseReportIsOutdatedIsNotShownAsActive() {
+        third = new PeerStatus(2, true, report("active", "equal"), 0, null);
+
+        assertThat(statusAt(0, 5, 5).members())
+                .extracting(NodeStatus::role)
+                .containsExactly("active", "passive", "opening");
+    }
+
+    @Test
     void differentSettingsAndUnreachableNodesAreNamed() {
         third = reachable(2, "other");
         assertThat(statusAt(0, 5, 5).warnings())

@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.queue;
 
-import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
@@ -19,6 +18,9 @@ final class KnownMessage {
 
     /** Milliseconds since 1970; the log's own time may be a little later. */
     long publishedMillis;
+
+    /** The latest time at which its time to live may have started, if that is known. */
+    long deliverableMillis = Long.MAX_VALUE;
 
     /** 0: at once. */
     final long dueMillis;
@@ -82,10 +84,16 @@ final class KnownMessage {
                 || ttlMillis >= 0 && start + ttlMillis <= latestMillis;
     }
 
+    /** Records that the queue was able to deliver it by the given time. */
+    void deliverableBy(long millis) {
+        deliverableMillis = Math.min(deliverableMillis, millis);
+    }
+
     /** Whether it is too late to deliver it. */
-    boolean over(Delivery delivery, long ttlMillis, long nowMillis) {
-        // what it took to be written is not counted
-        return mayExpire(delivery.timestampMillis(), ttlMillis, nowMillis - 100);
+    boolean over(long ttlMillis, long nowMillis) {
+        // A message may get 100 ms for a dispatch run.
+        return deliverableMillis != Long.MAX_VALUE
+                && mayExpire(deliverableMillis, ttlMillis, nowMillis - 150);
     }
 
     @Override

@@ -78,7 +78,10 @@ final class ModelConsumer implements QueueListener {
         assertThat(known.dueMillis).as(known.payload).isLessThanOrEqualTo(model.latestMillis());
         long now = model.world.clock.wallMillis();
         long ttl = model.options.messageTtlMillis();
-        assertThat(known.over(delivery.message(), ttl, now)).as(known.payload + " over").isFalse();
+        assertThat(known.over(ttl, now))
+                .as("%s is over at %d, deliverable at %d", known, now, known.deliverableMillis)
+                .isFalse();
+        known.deliverableBy(model.latestMillis());
     }
 
     /** Nobody else has one of its key, and whatever comes for the first time comes in order. */

@@ -163,6 +163,7 @@ final class QueueModel implements ModelTransactions.Outcome {
 
     @Override
     public void committed(List<String> payloads) {
+
         // Who had one before a crash may have acknowledged it: see KnownMessage.crash.
         payloads.stream().map(all::get).filter(it -> !it.seen).forEach(it -> it.belongs = true);
     }
@@ -343,6 +344,7 @@ final class QueueModel implements ModelTransactions.Outcome {
         if (!plain) {
             latestMillis();
             world.clock.jumpWallMillis(random.nextInt(-3_000, 3_000));
+            postponeDeliverable();
             for (KnownMessage known : all.values()) {
                 if (known.belongs == null) { // the log may not have stamped it yet
                     long now = world.clock.wallMillis();
@@ -371,6 +373,9 @@ final class QueueModel implements ModelTransactions.Outcome {
 
     private void compareCounts() {
         quiet();
+        all.values().stream()
+                .filter(it -> Boolean.TRUE.equals(it.belongs) && it.dueMillis == 0)
+                .forEach(it -> it.deliverableBy(latestMillis()));
         QueueCounts counts = world.counts(queue);
         long least = all.values().stream().filter(it -> it.held() && !mayBeGone(it)).count();
         long most = all.values().stream().filter(it -> it.belongs == null || it.held()).count();
@@ -387,9 +392,17 @@ final class QueueModel implements ModelTransactions.Outcome {
         }
     }
 
+    /** A restart may begin a time to live again, for example that of a delayed message. */
+    private void postponeDeliverable() {
+        for (KnownMessage known : all.values()) {
+            known.deliverableMillis = Math.max(known.deliverableMillis, latestMillis());
+        }
+    }
+
     private void crash() {
         latestMillis();
         world.crash();
+        postponeDeliverable();
         consumers.clear();
         all.values().forEach(KnownMessage::crash);
         queue = world.find("q");

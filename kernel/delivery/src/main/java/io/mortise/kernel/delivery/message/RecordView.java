@@ -376,6 +376,11 @@ public final class RecordView implements StoredMessage {
         return own.lifetimeMillis < 0 || at < 0 ? Long.MAX_VALUE : at;
     }
 
+    /** Returns the message's own time to live, or {@link Long#MAX_VALUE} if it never expires. */
+    public long lifetimeMillis() {
+        return own.lifetimeMillis < 0 ? Long.MAX_VALUE : own.lifetimeMillis;
+    }
+
     /**
      * Returns the time from which the message's age is measured: the later of its timestamp and its
      * due time.

@@ -13,6 +13,7 @@ import io.mortise.kernel.queue.core.QueueState;
 import io.mortise.kernel.queue.core.ReadyQueue;
 import io.mortise.kernel.queue.core.ReturnReason;
 import io.mortise.kernel.queue.offset.InFlightMessages;
+import io.mortise.kernel.queue.offset.OffsetTable;
 import io.mortise.kernel.queue.offset.Offsets;
 import io.mortise.kernel.queue.store.StoredLease;
 import io.mortise.kernel.queue.store.StoredQueue.PartitionState;
@@ -30,11 +31,8 @@ import java.util.List;
  * executor ({@code QueueExecutor}).
  */
 public final class ActiveMessages extends MessageSource {
-    /**
-     * Grace period for the expiry of a new message, because the time that it took to become durable
-     * does not count as time spent in the queue.
-     */
-    private static final long AT_ONCE_MILLIS = 100;
+    /** A time to live that starts this much later than its record says is stored without delay. */
+    private static final long STORED_POSTPONEMENT_MILLIS = 1_000;
 
     private final Backlog backlog;
     private final ReadyQueues lines;
@@ -153,27 +151,61 @@ public final class ActiveMessages extends MessageSource {
      *     immediately
      */
     public void arrive(RecordView record, boolean live) {
+        long ttl = TimeToLive.shorter(queue(), record.lifetimeMillis());
         if (MessageAttributes.has(queue().limits(), record)) {
             getOrCreateAttributes().remember(queue().limits(), record);
             if (record.dueMillis() > queue().nowMillis()) {
+                if (ttl != TimeToLive.UNLIMITED) {
+                    getOrCreateAttributes().setStartMillis(record.offset(), record.startMillis());
+                }
                 delay(record.offset(), record.dueMillis());
                 return;
             }
         }
-        boolean first = live && atOnce() && !over(record, AT_ONCE_MILLIS);
-        boolean atOnce =
+        boolean starts =
+                ttl != TimeToLive.UNLIMITED && TimeToLive.startsOnArrival(queue(), record, live);
+        boolean awaited = starts && dispatcher().consumers().room();
+        boolean first = live && atOnce() && (starts || !isExpired(record, true));
+        boolean handed =
                 first && (order == null || order.isDeliverable(record)) && hand(null, record);
-        if (!atOnce && over(record, 0)) {
+        if (starts && (!handed || inFlight.has(record.offset()))) {
+            startTimeToLive(
+                    record.offset(),
+                    record.startMillis(),
+                    ttl,
+                    queue().nowMillis(),
+                    awaited && !handed);
+        }
+        if (!handed && isExpired(record, true)) {
             die(record.offset(), DeathReason.EXPIRED);
-        } else if (!atOnce) {
+        } else if (!handed) {
             await(record.offset(), record.startMillis());
             lines.of(Math.min(record.priority(), options().maxPriority())).arrived(record);
         }
     }
 
+    /** See {@link TimeToLive#start}. */
+    private void startTimeToLive(
+            long offset, long recordMillis, long ttl, long now, boolean awaitsDispatch) {
+        long start = TimeToLive.start(queue(), recordMillis, ttl, now, awaitsDispatch);
+        if (start > recordMillis) {
+            getOrCreateAttributes().postpone(offset, recordMillis, start);
+        }
+        if (start - recordMillis >= STORED_POSTPONEMENT_MILLIS) {
+            backlog.changed();
+        }
+    }
+
+    @Override
+    public long ttlStartMillis(long offset, long recordMillis) {
+        return messageAttributes == null
+                ? recordMillis
+                : Math.max(recordMillis, messageAttributes.startMillis(offset));
+    }
+
     /**
-     * Returns true if a new message may be delivered immediately: no message is ahead of it and the
-     * queue's limits allow a delivery.
+     * * Returns true if a new message may be delivered immediately: no message is ahead of it and
+     * the queue's limits allow a delivery.
      */
     private boolean atOnce() {
         if (queue().isFifo()) {
@@ -184,13 +216,18 @@ public final class ActiveMessages extends MessageSource {
         return first && !queue().full();
     }
 
-    private boolean over(RecordView record, long grace) {
-        long until = record.expiresAtMillis();
-        long ttl = ttlMillis();
-        if (ttl >= 0) {
-            until = Math.min(until, record.startMillis() + ttl);
-        }
-        return until <= queue().nowMillis() - grace;
+    /**
+     * Returns true if a message's time to live has passed.
+     *
+     * @param includesOwn false to consider only the queue's time to live
+     */
+    private boolean isExpired(RecordView record, boolean includesOwn) {
+        long ttl =
+                TimeToLive.shorter(
+                        queue(), includesOwn ? record.lifetimeMillis() : TimeToLive.UNLIMITED);
+        return ttl != TimeToLive.UNLIMITED
+                && queue().nowMillis() - ttlStartMillis(record.offset(), record.startMillis())
+                        >= ttl;
     }
 
     /**
@@ -217,9 +254,27 @@ public final class ActiveMessages extends MessageSource {
     private boolean due(long offset) {
         queue().limits().delayed(-1);
         boolean cameBack = inFlight.counted(offset) > 0;
-        await(offset, cameBack ? -1 : queue().executor().times().nowMillis());
+        long now = queue().executor().times().nowMillis();
+        if (!cameBack) {
+            startWhenDue(offset, now);
+        }
+        await(offset, cameBack ? -1 : now);
         dispatcher().scheduleDispatch();
         return true;
+    }
+
+    /** Starts the time to live of a delayed message, whose timer may have fired late. */
+    private void startWhenDue(long offset, long now) {
+        MessageAttributes attributes = getOrCreateAttributes();
+        long dueMillis = attributes.startMillis(offset);
+        if (dueMillis != OffsetTable.NONE && queue().retains()) {
+            long own =
+                    attributes.expiries.contains(offset)
+                            ? attributes.expiries.atMillis(offset) - dueMillis
+                            : TimeToLive.UNLIMITED;
+            boolean awaited = dispatcher().consumers().room();
+            startTimeToLive(offset, dueMillis, TimeToLive.shorter(queue(), own), now, awaited);
+        }
     }
 
     private boolean expired(long offset) {
@@ -311,7 +366,8 @@ public final class ActiveMessages extends MessageSource {
 
     @Override
     public boolean take(ReadyQueue from, RecordView record, boolean hands) {
-        if (over(record, 0)) {
+        // Unless the message is next, its own timer removes it, in order with other partitions.
+        if (isExpired(record, hands)) {
             from.remove(record.offset());
             die(record.offset(), DeathReason.EXPIRED);
             return true;

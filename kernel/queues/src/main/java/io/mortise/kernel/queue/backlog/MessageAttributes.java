@@ -18,8 +18,8 @@ import java.util.List;
 
 /**
  * The per-message attributes of a queue's remaining messages in one partition: priority, due time,
- * expiry time and, for a queue with a length limit, size and arrival order. Most queues need none
- * of them. Confined to the queue's executor ({@code QueueExecutor}).
+ * expiry time, start of the time to live and, for a queue with a length limit, size and arrival
+ * order. Most queues need none of them. Confined to the queue's executor ({@code QueueExecutor}).
  */
 final class MessageAttributes {
     private final OffsetsByLevel priorities = new OffsetsByLevel();
@@ -29,6 +29,9 @@ final class MessageAttributes {
 
     /** The arrival numbers, recorded if the queue has a length limit. */
     private final OffsetTable arrivals = new OffsetTable();
+
+    /** The starts of the {@link TimeToLive}, for messages whose own time is not the start. */
+    private final OffsetTable starts = new OffsetTable();
 
     /** The due times of delayed messages. */
     final MessageTimes dues;
@@ -66,11 +69,31 @@ final class MessageAttributes {
         }
     }
 
+    /** Returns the start of a message's time to live, or {@link OffsetTable#NONE}. */
+    long startMillis(long offset) {
+        return starts.get(offset);
+    }
+
+    void setStartMillis(long offset, long millis) {
+        starts.put(offset, millis);
+    }
+
+    /** Moves the start of a message's time to live, and its own expiry time with it. */
+    void postpone(long offset, long fromMillis, long toMillis) {
+        starts.put(offset, toMillis);
+        if (expiries.contains(offset)) {
+            long expiresAtMillis = expiries.atMillis(offset) + toMillis - fromMillis;
+            expiries.remove(offset);
+            expiries.add(offset, expiresAtMillis < 0 ? Long.MAX_VALUE : expiresAtMillis);
+        }
+    }
+
     /** Removes the attributes of a message. */
     void forget(long offset) {
         priorities.remove(offset);
         sizes.remove(offset);
         arrivals.remove(offset);
+        starts.remove(offset);
         expiries.remove(offset);
         dues.remove(offset);
     }
@@ -86,6 +109,9 @@ final class MessageAttributes {
         }
         if (weighed(offset)) {
             to.sizes.put(there, sizes.get(offset));
+        }
+        if (starts.get(offset) != OffsetTable.NONE) {
+            to.starts.put(there, starts.get(offset));
         }
         dues.move(offset, to.dues, there);
         expiries.move(offset, to.expiries, there);
@@ -147,6 +173,7 @@ final class MessageAttributes {
         return priorities.sizeBytes()
                 + sizes.sizeBytes()
                 + arrivals.sizeBytes()
+                + starts.sizeBytes()
                 + dues.sizeBytes()
                 + expiries.sizeBytes();
     }
@@ -157,6 +184,7 @@ final class MessageAttributes {
         arrivals.write(out, arrival -> arrival);
         dues.write(out);
         expiries.write(out);
+        starts.write(out, start -> start);
     }
 
     /** Reads the output of {@link #write}, keeping only the messages in {@code left}. */
@@ -178,6 +206,9 @@ final class MessageAttributes {
                 });
         read(in, left, dues::add);
         read(in, left, expiries::add);
+        if (in.isReadable()) { // Releases up to 0.5.0 did not write this table.
+            read(in, left, starts::put);
+        }
     }
 
     private static void read(ByteBuf in, Offsets left, OffsetTable.Visitor visitor) {

@@ -81,6 +81,15 @@ public abstract class MessageSource {
     /** Returns the queue's message time to live in milliseconds, or -1 if unlimited. */
     public abstract long ttlMillis();
 
+    /**
+     * Returns the start of a message's time to live.
+     *
+     * @param recordMillis the later of the message's timestamp and its due time
+     */
+    public long ttlStartMillis(long offset, long recordMillis) {
+        return recordMillis;
+    }
+
     /** Returns true if no per-message state exists, so that offsets can be removed in bulk. */
     public abstract boolean plain();
 

@@ -150,7 +150,7 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
         seenMillis = startMillis;
         long ttl = source.ttlMillis();
         if (ttl >= 0 && timer == TimerWheel.NONE) {
-            timerMillis = startMillis + ttl;
+            timerMillis = source.ttlStartMillis(offset, startMillis) + ttl;
             timer = source.queue().executor().times().add(timerMillis, this, 0);
         }
     }

@@ -27,6 +27,10 @@ public final class QueueLimits {
     private long arrivals;
     private long stateBytes;
     private int runs;
+
+    /** The latest time to which the start of a message's time to live was postponed. */
+    private long latestStartMillis;
+
     private volatile boolean accepts = true;
 
     public QueueLimits(QueueOptions options, QueueCounters counters) {
@@ -62,6 +66,14 @@ public final class QueueLimits {
     /** Raises the highest arrival number seen to at least {@code until}. */
     public void arrived(long until) {
         arrivals = Math.max(arrivals, until);
+    }
+
+    public long latestStartMillis() {
+        return latestStartMillis;
+    }
+
+    public void setLatestStartMillis(long millis) {
+        latestStartMillis = millis;
     }
 
     /** Ends a dispatch run, and returns true if the per-message state is due to be measured. */

@@ -72,6 +72,7 @@ public final class QueueExecutor {
             new ConcurrentHashMap<>();
     private final QueueCounters counters;
     private final Consumer<String> freed;
+    private final long startMillis;
 
     /** A cache of recent idle-partition lists, keyed by a part of their hash code. */
     private final Map<Integer, List<IdlePartition>> rests = new HashMap<>();
@@ -94,6 +95,7 @@ public final class QueueExecutor {
         this.log = log;
         this.counters = counters;
         this.freed = freed;
+        this.startMillis = services.clock().wallMillis();
         this.turn =
                 new LoopTurn(new SerialExecutor(services.scheduler()::execute), services.buffers());
         this.delivery = new DeliveryLoops(services).committedDelivery(tenant, turn);
@@ -108,6 +110,11 @@ public final class QueueExecutor {
 
     public DeliveryServices services() {
         return services;
+    }
+
+    /** Returns the wall-clock time at which this executor was created. */
+    public long startMillis() {
+        return startMillis;
     }
 
     public LoopTurn turn() {

@@ -222,6 +222,11 @@ final class CatchUpWorld {
         }
 
         @Override
+        public void detach(Feed feed, RecordView record) {
+            throw new AssertionError("no partition stalls in this world");
+        }
+
+        @Override
         public void opened(Feed feed) {}
 
         @Override

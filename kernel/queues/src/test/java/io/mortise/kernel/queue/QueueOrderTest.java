@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** A queue is first in, first out, whichever partitions its messages are in. */
@@ -78,6 +79,45 @@ class QueueOrderTest {
         var consumer = new TestConsumer(world, declare(QueueOptions.DEFAULT), 1_000);
         publish(0, 500);
         assertThat(consumer.payloads()).isEqualTo(numbers(0, 500));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 200})
+    void aQueueOfAStalledPartitionDelaysNoOtherQueue(long ttl) {
+        var ofBoth =
+                new TestConsumer(world, declare(QueueOptions.DEFAULT.withMessageTtl(ttl)), 1_000);
+        // Enough queues that one shares the other's executor.
+        List<TestConsumer> ofHealthy =
+                numbers(0, 20).stream()
+                        .map(it -> new TestConsumer(world, world.declare(it, "a/#"), 1_000))
+                        .toList();
+        logs.getLast().forceNanos = TimeUnit.SECONDS.toNanos(5);
+
+        for (int i = 0; i < 20; i += 2) {
+            world.publish("b/x", String.valueOf(i), _ -> {});
+            world.publish("a/" + i, String.valueOf(i + 1), _ -> {});
+            world.run(300);
+            int count = i / 2 + 1;
+            assertThat(ofHealthy).allSatisfy(it -> assertThat(it.got).hasSize(count));
+        }
+        assertThat(ofBoth.payloads()).isEmpty();
+
+        world.run(20_000);
+        assertThat(ofBoth.payloads()).isEqualTo(numbers(0, 20));
+    }
+
+    @Test
+    void theOrderHoldsWhilePartitionsStallInTurn() {
+        var consumer = new TestConsumer(world, declare(QueueOptions.DEFAULT), 10_000);
+
+        for (int i = 0; i < 2_000; i += 20) {
+            logs.forEach(log -> log.forceNanos = random.nextInt(8) == 0 ? 400_000_000 : 1_000_000);
+            publish(i, i + 20);
+            world.run(random.nextInt(200));
+        }
+        world.run(2_000);
+
+        assertThat(consumer.payloads()).isEqualTo(numbers(0, 2_000));
     }
 
     @Test

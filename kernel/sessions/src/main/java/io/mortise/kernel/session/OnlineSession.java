@@ -358,19 +358,31 @@ final class OnlineSession
             return;
         }
         saver.matched(feed);
-        if (!places.allLive() && places.behind(feed)) {
-            places.backlogGrew();
-            proceed();
-            return;
-        }
-        boolean taken =
+        boolean ready =
                 started && places.allLive() && noted.redelivered() && retained.done() && !blocked();
-        if (!taken || !outgoing.deliver(record, target, feed, false)) {
+        if (!ready || !outgoing.deliver(record, target, feed, false)) {
+            fallBehind(feed, record, early);
+        }
+    }
+
+    @Override
+    public void detach(Feed feed, RecordView record) {
+        if (!closed) {
+            saver.matched(feed);
+            fallBehind(feed, record, false);
+        }
+    }
+
+    /** Leaves a record that the feed is offering to a catch-up reader. */
+    private void fallBehind(Feed feed, RecordView record, boolean early) {
+        if (places.behind(feed)) {
+            places.backlogGrew();
+        } else {
             LogPosition next = early ? feed.position() : record.position();
             long qos0Next = early ? record.offset() : Math.max(next.offset(), feed.sequenced());
             places.fallBehind(feed, next, fallBack(qos0Next, record, early));
-            proceed();
         }
+        proceed();
     }
 
     /**

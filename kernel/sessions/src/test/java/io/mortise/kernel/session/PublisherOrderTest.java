@@ -9,6 +9,7 @@ import io.mortise.spi.broker.Session;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
@@ -54,6 +55,31 @@ class PublisherOrderTest {
         world.run(20);
         assertThat(ofSlow.payloads()).isEmpty();
         assertThat(ofFast.payloads()).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 1", "false, 0", "false, 1"})
+    void aSubscriberOfAStalledPartitionDelaysNoOtherSubscriber(boolean clean, int qos) {
+        world.loops.subList(1, world.loops.size()).clear();
+        world.topics.add("stalled", 1).partitions().getFirst().forceNanos =
+                TimeUnit.SECONDS.toNanos(10);
+        world.topics.add("healthy", 1);
+        Client ofBoth = world.connected("a", clean, clean ? 0 : 3600, 10);
+        ofBoth.subscribe("#", 1);
+        Client ofHealthy = world.subscribed("b", "healthy", 1);
+        Client publisher = world.connected("p");
+
+        for (int i = 0; i < 6; i += 2) {
+            publisher.publish("stalled", String.valueOf(i), 1);
+            publisher.publish("healthy", String.valueOf(i + 1), qos);
+            world.run(300);
+            assertThat(ofHealthy.payloads()).endsWith(String.valueOf(i + 1));
+        }
+        assertThat(ofBoth.payloads()).isEmpty();
+
+        world.run(25_000);
+        assertThat(ofBoth.payloads()).isEqualTo(World.numbers(0, 6));
+        assertThat(ofHealthy.payloads()).containsExactly("1", "3", "5");
     }
 
     @ParameterizedTest
@@ -200,6 +226,22 @@ class PublisherOrderTest {
                 log.forceNanos = random.nextInt(100_000, 20_000_000);
                 log.readNanos = random.nextInt(100_000, 2_000_000);
             }
+            if (seed % 4 == 3) {
+                stall();
+            }
+        }
+
+        /**
+         * Delays one partition for so long that its subscribers are detached from the other feeds.
+         */
+        private void stall() {
+            MemoryPartition log = world.topics.named("t1").partitions().getFirst();
+            log.forceNanos = 450_000_000;
+            for (int i = 0; i < 6; i++) {
+                publish();
+                world.run(60);
+            }
+            log.forceNanos = 1_000_000;
         }
 
         private static void setFull(Client client, boolean full) {

@@ -197,8 +197,9 @@ public final class BacklogMerge {
             }
             return false;
         }
-        // A subscriber that resumes can find a record whose predecessor no feed has offered yet.
-        if (subscriber.keepsPosition()
+        // A subscriber that resumes, or that was detached, can find a record whose predecessor no
+        // feed has offered yet.
+        if ((subscriber.keepsPosition() || loop.runner().mayHaveDetachedAt(record.orderStamp()))
                 && loop.runner().hasEarlier(subscriber, record.orderStamp())) {
             awaitFeeds();
             return false;

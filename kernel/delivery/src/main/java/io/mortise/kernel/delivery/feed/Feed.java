@@ -324,9 +324,16 @@ public final class Feed implements LogCursor.Reader, PartitionOrder.Reader {
         if (effective == null) {
             return;
         }
-        if (!record.expired() || target.subscriber().handlesExpiry()) {
-            owner.touched(target.subscriber());
-            target.subscriber().offer(this, record, effective, early);
+        Subscriber subscriber = target.subscriber();
+        if (record.expired() && !subscriber.handlesExpiry()) {
+            return;
+        }
+        owner.touched(subscriber);
+        if (!early && owner.runner().hasEarlier(subscriber, record.orderStamp())) {
+            owner.runner().detachedAt(record.orderStamp());
+            subscriber.detach(this, record);
+        } else {
+            subscriber.offer(this, record, effective, early);
         }
     }
 

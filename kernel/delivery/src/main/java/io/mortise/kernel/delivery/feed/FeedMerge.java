@@ -19,7 +19,9 @@ import java.util.PriorityQueue;
 /**
  * Offers the new records of one event loop's feeds in the order of their stamps. A record waits
  * only if one of its subscribers also reads a partition that is blocked at an earlier stamp; it
- * then blocks its own feed. Records without a stamp never wait. Confined to that event loop.
+ * then blocks its own feed. If that partition makes no progress for a retry delay, it is stalled:
+ * its subscribers are then {@linkplain Subscriber#detach detached}, so that the others do not wait
+ * with them. Records without a stamp never wait. Confined to that event loop.
  *
  * @param <S> the type of the subscribers
  */
@@ -48,6 +50,12 @@ final class FeedMerge<S> {
         private long abandonedPending = NOT_BLOCKED;
         private long blockedAt = NOT_BLOCKED;
 
+        /** The value of {@link #blockedAt} at the last check for progress. */
+        private long checkedAt = NOT_BLOCKED;
+
+        /** The value of {@link #blockedAt} that did not change between two checks. */
+        private long stalledAt = NOT_BLOCKED;
+
         /** The input for which the next record had to wait. */
         private @Nullable Input<S> awaited;
 
@@ -74,10 +82,23 @@ final class FeedMerge<S> {
         final boolean isBlocked() {
             return blockedAt != NOT_BLOCKED;
         }
+
+        private boolean isStalled() {
+            return isBlocked() && blockedAt == stalledAt;
+        }
+
+        private void checkProgress() {
+            if (blockedAt == checkedAt && !isStalled()) {
+                stalledAt = blockedAt;
+                requestRun();
+            }
+            checkedAt = blockedAt;
+        }
     }
 
     private final LogReader reader;
     private final AppendOrder order;
+    private final boolean detaches;
     private final PriorityQueue<Input<S>> ready =
             new PriorityQueue<>((a, b) -> Long.compare(a.bound, b.bound));
     private final List<Input<S>> blocked = new ArrayList<>();
@@ -88,7 +109,13 @@ final class FeedMerge<S> {
     private boolean watching;
     private Map<S, Search<S>> searches = new HashMap<>();
 
-    FeedMerge(LogReader reader, AppendOrder order) {
+    /**
+     * Creates a merge.
+     *
+     * @param detaches true if the caller detaches subscribers that wait for a stalled input
+     */
+    FeedMerge(LogReader reader, AppendOrder order, boolean detaches) {
+        this.detaches = detaches;
         this.reader = reader;
         this.order = order;
     }
@@ -120,7 +147,9 @@ final class FeedMerge<S> {
     void run() {
         for (Input<S> input = ready.poll(); input != null; input = ready.poll()) {
             yielded = false;
-            if (input.awaited == null || input.awaited.blockedAt >= input.bound) {
+            if (input.awaited == null
+                    || input.awaited.blockedAt >= input.bound
+                    || input.awaited.isStalled()) {
                 input.awaited = null;
                 limit = ready.isEmpty() ? Long.MAX_VALUE : ready.element().bound;
                 input.offerRecords();
@@ -165,7 +194,8 @@ final class FeedMerge<S> {
 
     /** Returns true if the input must stop because the subscriber awaits an earlier record. */
     boolean mustWait(Input<S> input, long stamp, S subscriber) {
-        input.awaited = blocker(subscriber, stamp);
+        Input<S> blocker = blocker(subscriber, stamp);
+        input.awaited = blocker == null || blocker.isStalled() ? null : blocker;
         return input.awaited != null;
     }
 
@@ -197,14 +227,17 @@ final class FeedMerge<S> {
     }
 
     /**
-     * Stops waiting for batches before {@code stamp} if they are still pending after {@code pauses}
-     * retry delays.
+     * Looks for stalled inputs after each retry delay, and stops waiting for batches before {@code
+     * stamp} if they are still pending after {@code pauses} retry delays.
      */
     private void watch(long stamp, int pauses) {
         watching = true;
         reader.later(
                 () -> {
                     watching = false;
+                    if (detaches) {
+                        blocked.forEach(Input::checkProgress);
+                    }
                     if (earliestBlocked < stamp && pauses > 1) {
                         watch(stamp, pauses - 1);
                     } else if (!blocked.isEmpty()) {

@@ -5,6 +5,7 @@ package io.mortise.kernel.delivery.feed;
 import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.delivery.append.PartitionOrder;
 import io.mortise.kernel.delivery.read.LogReader;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.broker.Partition.Visibility;
 
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ public final class FeedRunner implements AppendOrder.NewPartitionListener {
     private boolean running;
     private boolean feedOpened;
 
+    /** The highest stamp at which a subscriber was detached. */
+    private long detachedStamp = OrderStamp.NONE;
+
     // Guarded by this.
     private final List<Entry> activated = new ArrayList<>();
     private final List<PartitionOrder> announced = new ArrayList<>(0);
@@ -37,8 +41,8 @@ public final class FeedRunner implements AppendOrder.NewPartitionListener {
     FeedRunner(DeliveryLoop owner, AppendOrder order) {
         this.owner = owner;
         this.order = order;
-        this.visible = new FeedMerge<>(owner.reader(), order);
-        this.ahead = new FeedMerge<>(owner.reader(), order);
+        this.visible = new FeedMerge<>(owner.reader(), order, true);
+        this.ahead = new FeedMerge<>(owner.reader(), order, false);
     }
 
     /** The scheduling state of one feed. */
@@ -174,14 +178,24 @@ public final class FeedRunner implements AppendOrder.NewPartitionListener {
     }
 
     /** Returns true if a feed may still offer the subscriber a record before {@code stamp}. */
-    boolean hasEarlier(Subscriber subscriber, long stamp) {
+    public boolean hasEarlier(Subscriber subscriber, long stamp) {
         return visible.blocker(subscriber, stamp) != null;
+    }
+
+    /** Records that a feed has passed a record for which one of its subscribers must wait. */
+    void detachedAt(long stamp) {
+        detachedStamp = Math.max(detachedStamp, stamp);
+    }
+
+    /** Returns true if a feed may have passed this stamp without waiting for earlier records. */
+    boolean mayHaveDetachedAt(long stamp) {
+        return stamp <= detachedStamp;
     }
 
     /**
      * Runs a task after the next run. A run is guaranteed while {@link #hasEarlier} returns true.
      */
-    void afterNextRun(Runnable then) {
+    public void afterNextRun(Runnable then) {
         afterRun.add(then);
     }
 

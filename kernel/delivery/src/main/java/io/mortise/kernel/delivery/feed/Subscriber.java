@@ -34,6 +34,13 @@ public interface Subscriber {
      */
     void offer(Feed feed, RecordView record, Target target, boolean early);
 
+    /**
+     * Called in place of {@link #offer} if the subscriber must first get an earlier record from a
+     * stalled partition. The feed continues, so the subscriber must read this record itself, once
+     * {@link FeedRunner#hasEarlier} returns false.
+     */
+    void detach(Feed feed, RecordView record);
+
     /** Offers a message that is not stored in a log, at QoS 0. */
     default void offerUnstored(RecordView record, Target target) {
         // Subscribers that read from a log position ignore unstored messages.

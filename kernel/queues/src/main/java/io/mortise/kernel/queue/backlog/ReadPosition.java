@@ -5,12 +5,15 @@ package io.mortise.kernel.queue.backlog;
 
 import io.mortise.kernel.delivery.feed.CatchUpReader;
 import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.FeedRunner;
 import io.mortise.kernel.delivery.feed.Feeds;
 import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.core.QueueState;
 import io.mortise.kernel.queue.offset.Offsets;
 import io.mortise.kernel.queue.store.StoredQueue;
 import io.mortise.kernel.queue.store.StoredQueue.PartitionState;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.broker.Partition;
 
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,11 @@ public final class ReadPosition {
 
     /** Reads the records between the queue's position and the feed. Null when caught up. */
     private @Nullable CatchUpReader behind;
+
+    /** The stamp of the next record if it waits for an earlier one of another partition. */
+    private long heldStamp = OrderStamp.NONE;
+
+    private boolean awaitsFeeds;
 
     /** The offsets that are already acknowledged but have not been read again yet. */
     private Offsets doneBefore;
@@ -63,10 +71,50 @@ public final class ReadPosition {
         }
     }
 
+    /**
+     * Leaves the feed before a record that must wait for a stalled partition. The record is read
+     * when the wait has ended, so that its time to live does not start earlier.
+     */
+    public void detach(Feed left, RecordView record) {
+        behind = CatchUpReader.leaving(queue.owner(), left, record.position(), 0);
+        heldStamp = record.orderStamp();
+    }
+
+    /** Returns true if catching up must stop before a record, because an earlier one is pending. */
+    public boolean holdsBack(RecordView record) {
+        heldStamp = record.orderStamp();
+        if (isHeldBack()) {
+            awaitFeeds();
+            return true;
+        }
+        heldStamp = OrderStamp.NONE;
+        return false;
+    }
+
+    private boolean isHeldBack() {
+        return heldStamp != OrderStamp.NONE && runner().hasEarlier(queue.owner(), heldStamp);
+    }
+
+    private FeedRunner runner() {
+        return queue.executor().delivery().runner();
+    }
+
+    private void awaitFeeds() {
+        if (!awaitsFeeds) {
+            awaitsFeeds = true;
+            runner().afterNextRun(
+                            () -> {
+                                awaitsFeeds = false;
+                                queue.owner().proceed();
+                            });
+        }
+    }
+
     /** Resets the position, so that the queue's messages are those from {@code offset} on. */
     void beginAt(Feed opened, long offset) {
         end();
         behind = null;
+        heldStamp = OrderStamp.NONE;
         doneBefore = new Offsets();
         first = offset;
         within = LogPosition.OUTSIDE;
@@ -122,9 +170,12 @@ public final class ReadPosition {
         return behind != null;
     }
 
-    /** Returns true if the queue is behind its feed and the partition is readable. */
+    /**
+     * Returns true if the queue is behind its feed and may find messages there that precede its
+     * ready ones. Records that are held back follow all messages that are ready meanwhile.
+     */
     boolean isCatchingUp() {
-        return behind != null && !behind.isUnavailable();
+        return behind != null && !behind.isUnavailable() && !isHeldBack();
     }
 
     /**
@@ -164,6 +215,11 @@ public final class ReadPosition {
         if (behind == null) {
             return false;
         }
+        if (isHeldBack()) {
+            awaitFeeds();
+            return false;
+        }
+        heldStamp = OrderStamp.NONE;
         boolean more = behind.step();
         joinFeedIfCaughtUp(behind);
         return more;

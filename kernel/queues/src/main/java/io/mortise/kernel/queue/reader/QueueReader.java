@@ -303,10 +303,22 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
     }
 
     @Override
+    public void detach(Feed feed, RecordView record) {
+        Backlog backlog = backlogs.get(feed.key());
+        if (backlog != null && !backlog.progress().behind() && !state.ended()) {
+            backlog.progress().detach(feed, record);
+            dispatchIfPending(backlog);
+        }
+    }
+
+    @Override
     public Outcome take(CatchUpReader reader, RecordView record, Target target) {
         Backlog backlog = backlogs.get(reader.feed().key());
         boolean wanted = backlog != null && !backlog.doneBefore(record.offset());
         if (wanted && isNew(backlog, record)) {
+            if (backlog.progress().holdsBack(record)) {
+                return Outcome.WAIT;
+            }
             state.intake().count(record);
             backlog.active().arrive(record, false);
         }

@@ -93,7 +93,7 @@ public final class BatchBuilder {
         maxTimestamp = Math.max(maxTimestamp, timestampMillis);
         long timestampDelta = timestampMillis - baseTimestamp;
         int valueLength = value == null ? -1 : value.readableBytes();
-        boolean rankInHeader = rank >= OrderStamp.RANK_MASK;
+        boolean rankInHeader = rank >= OrderStamp.HEADER_RANK;
         int allHeaders = rankInHeader ? headerCount + 1 : headerCount;
         int body =
                 1
@@ -105,7 +105,7 @@ public final class BatchBuilder {
                         + (rankInHeader ? OrderStamp.RANK_HEADER.length + Short.BYTES : 0)
                         + headers.readableBytes();
         Varint.writeInt(out, body);
-        out.writeByte(Math.min(rank, OrderStamp.RANK_MASK));
+        out.writeByte(OrderStamp.pack(rank));
         Varint.writeLong(out, timestampDelta);
         Varint.writeInt(out, count);
         Varint.writeInt(out, keyLength);
@@ -173,6 +173,7 @@ public final class BatchBuilder {
      * Finishes a batch that belongs to the round of an {@link OrderStamp}, and returns its size.
      */
     public int finishStamped(long stamp) {
+        attributes |= BatchFormat.PACKED_RANKS;
         return finish(
                 -1, OrderStamp.producerEpochField(stamp), OrderStamp.baseSequenceField(stamp));
     }

@@ -41,6 +41,9 @@ public final class BatchFormat {
     /** Attribute bit: the base timestamp is a delete horizon. */
     public static final int DELETE_HORIZON = 1 << 6;
 
+    /** Attribute bit: the records' attributes hold {@linkplain OrderStamp#pack packed} ranks. */
+    static final int PACKED_RANKS = 1 << 13;
+
     /** Attribute bit: built by the broker. {@code m.*} headers are trusted only if it is set. */
     public static final int BROKER_BUILT = 1 << 14;
 

@@ -17,11 +17,11 @@ public final class OrderStamp {
     /** The stamp of a record that has none. It is lower than all others. */
     public static final long NONE = 0;
 
-    /**
-     * Ranks from this one on are stored in a header. The attributes' eighth bit stays clear,
-     * because some Kafka clients decode them as a varint.
-     */
+    /** The bits of a stamp that hold the rank. */
     public static final int RANK_MASK = 0x7F;
+
+    /** Ranks from this one on are stored in a header. */
+    public static final int HEADER_RANK = 0x3F;
 
     /** The highest rank. A round with high ranks uses several values of the counter. */
     public static final int MAX_RANK = Short.MAX_VALUE;
@@ -60,6 +60,25 @@ public final class OrderStamp {
         long reference = ofMillis(BatchFormat.maxTimestamp(batch, index)) >> RANK_BITS;
         long distance = ((stored - reference) << UNSTORED_BITS) >> UNSTORED_BITS;
         return Math.max(NONE, (reference + distance) << RANK_BITS);
+    }
+
+    /**
+     * Returns the attributes of a record with the given rank. Bit 3 stays clear, because librdkafka
+     * reads it as the timestamp type, and so does bit 7, because some clients decode a varint.
+     */
+    static int pack(int rank) {
+        int stored = Math.min(rank, HEADER_RANK);
+        return (stored & 0x07) | (stored & 0x38) << 1;
+    }
+
+    /**
+     * Returns the rank in a record's attributes, or -1 if its first header holds the rank.
+     *
+     * @param packed false for a batch of 0.5.0, which used all seven bits
+     */
+    static int unpack(int attributes, boolean packed) {
+        int rank = packed ? (attributes & 0x07) | (attributes & 0x70) >> 1 : attributes & RANK_MASK;
+        return rank == (packed ? HEADER_RANK : RANK_MASK) ? -1 : rank;
     }
 
     static short producerEpochField(long stamp) {

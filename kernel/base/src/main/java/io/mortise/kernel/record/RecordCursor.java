@@ -19,6 +19,7 @@ public final class RecordCursor {
     private long baseTimestamp;
     private boolean logAppendTime;
     private long batchStamp;
+    private boolean packedRanks;
     private long batchMaxTimestamp;
     private int position;
     private int limit;
@@ -58,6 +59,7 @@ public final class RecordCursor {
                         ? BatchFormat.maxTimestamp(batch, index)
                         : BatchFormat.baseTimestamp(batch, index);
         this.batchStamp = OrderStamp.ofBatch(batch, index);
+        this.packedRanks = (BatchFormat.attributes(batch, index) & BatchFormat.PACKED_RANKS) != 0;
         this.batchMaxTimestamp = BatchFormat.maxTimestamp(batch, index);
         this.remaining = BatchFormat.recordCount(batch, index);
         this.position = from;
@@ -174,11 +176,12 @@ public final class RecordCursor {
     }
 
     private int rank() {
-        int rank = attributes() & OrderStamp.RANK_MASK;
+        int rank = OrderStamp.unpack(attributes(), packedRanks);
+        if (rank >= 0) {
+            return rank;
+        }
         int value = headersIndex + OrderStamp.RANK_HEADER.length;
-        return rank == OrderStamp.RANK_MASK && value + Short.BYTES <= recordEnd
-                ? buffer.getShort(value)
-                : rank;
+        return value + Short.BYTES <= recordEnd ? buffer.getShort(value) : OrderStamp.RANK_MASK;
     }
 
     /** Returns the highest timestamp of the batch. */

@@ -49,7 +49,7 @@ class OrderStampTest {
                                 OrderStamp.ofMillis(
                                         NOW + TimeUnit.DAYS.toMillis(daysFromTimestamp)),
                                 0)
-                        + 126;
+                        + 62;
         ByteBuf batch = batch(stamp);
         assertThat(batch.readableBytes()).isEqualTo(batch(OrderStamp.NONE).readableBytes());
         assertThat(firstRecord(batch).orderStamp()).isEqualTo(stamp);
@@ -62,12 +62,34 @@ class OrderStampTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {127, 128, OrderStamp.MAX_RANK})
+    @ValueSource(ints = {63, 127, 128, OrderStamp.MAX_RANK})
     void aHighRankTakesSevenBytes(int rank) {
         long round = OrderStamp.ofMillis(NOW);
         ByteBuf batch = batch(round, rank);
         assertThat(firstRecord(batch).orderStamp()).isEqualTo(round + rank);
         assertThat(batch.readableBytes() - batch(round).readableBytes()).isEqualTo(7);
+    }
+
+    @Test
+    void noRankSetsTheBitThatLibrdkafkaReadsAsLogAppendTime() {
+        long round = OrderStamp.ofMillis(NOW);
+        for (int rank = 0; rank < 300; rank++) {
+            RecordCursor record = firstRecord(batch(round, rank));
+
+            assertThat(record.attributes() & 0x88).isZero();
+            assertThat(record.orderStamp()).isEqualTo(round + rank);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8, 63, 119, 126, 127, 300})
+    void ranksOfVersion050KeepTheirValue(int rank) {
+        long round = OrderStamp.ofMillis(NOW);
+        ByteBuf batch = batch(round, rank < 127 ? 0 : rank);
+        batch.setShort(BatchFormat.ATTRIBUTES, BatchFormat.BROKER_BUILT);
+        batch.setByte(BatchFormat.HEADER_BYTES + 1, Math.min(rank, 127));
+
+        assertThat(firstRecord(batch).orderStamp()).isEqualTo(round + rank);
     }
 
     @Test

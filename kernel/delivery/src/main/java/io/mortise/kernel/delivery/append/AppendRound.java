@@ -17,7 +17,7 @@ public final class AppendRound {
     /**
      * With this many open batches, starting a new round costs more than a header on each record.
      */
-    private static final int MANY_BATCHES = 16;
+    private static final int MANY_BATCHES = 8;
 
     private final LoopTurn turn;
     private final AppendOrder order;
@@ -50,7 +50,7 @@ public final class AppendRound {
     boolean reserveRank(int rank) {
         boolean allowed =
                 writers.size() < MANY_BATCHES
-                        ? rank < OrderStamp.RANK_MASK
+                        ? rank < OrderStamp.HEADER_RANK
                         : rank <= OrderStamp.MAX_RANK;
         highestRank = allowed ? Math.max(highestRank, rank) : highestRank;
         return allowed;

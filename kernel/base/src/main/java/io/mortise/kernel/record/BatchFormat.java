@@ -41,6 +41,12 @@ public final class BatchFormat {
     /** Attribute bit: the base timestamp is a delete horizon. */
     public static final int DELETE_HORIZON = 1 << 6;
 
+    /**
+     * Attribute bit: the batch's timestamp was ahead of the broker's clock when it was appended, so
+     * it says nothing about the batch's order among those of other partitions.
+     */
+    public static final int TIMESTAMP_AHEAD = 1 << 12;
+
     /** Attribute bit: the records' attributes hold {@linkplain OrderStamp#pack packed} ranks. */
     static final int PACKED_RANKS = 1 << 13;
 

@@ -19,7 +19,7 @@ public final class RecordCursor {
     private long baseTimestamp;
     private boolean logAppendTime;
     private long batchStamp;
-    private boolean packedRanks;
+    private int batchAttributes;
     private long batchMaxTimestamp;
     private int position;
     private int limit;
@@ -59,7 +59,7 @@ public final class RecordCursor {
                         ? BatchFormat.maxTimestamp(batch, index)
                         : BatchFormat.baseTimestamp(batch, index);
         this.batchStamp = OrderStamp.ofBatch(batch, index);
-        this.packedRanks = (BatchFormat.attributes(batch, index) & BatchFormat.PACKED_RANKS) != 0;
+        this.batchAttributes = BatchFormat.attributes(batch, index);
         this.batchMaxTimestamp = BatchFormat.maxTimestamp(batch, index);
         this.remaining = BatchFormat.recordCount(batch, index);
         this.position = from;
@@ -176,7 +176,8 @@ public final class RecordCursor {
     }
 
     private int rank() {
-        int rank = OrderStamp.unpack(attributes(), packedRanks);
+        int rank =
+                OrderStamp.unpack(attributes(), (batchAttributes & BatchFormat.PACKED_RANKS) != 0);
         if (rank >= 0) {
             return rank;
         }
@@ -187,6 +188,11 @@ public final class RecordCursor {
     /** Returns the highest timestamp of the batch. */
     public long batchMaxTimestamp() {
         return batchMaxTimestamp;
+    }
+
+    /** See {@link BatchFormat#TIMESTAMP_AHEAD}. */
+    public boolean timestampWasAhead() {
+        return (batchAttributes & BatchFormat.TIMESTAMP_AHEAD) != 0;
     }
 
     byte attributes() {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.partition.MemoryEngine.Failure;
+import io.mortise.kernel.record.BatchBuilder;
+import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -249,6 +251,29 @@ final class PartitionLogTest {
                 Batches.split(world.fetch(log, 0, 1000, Visibility.SEQUENCED)).getFirst();
         assertThat(BatchHeader.maxTimestamp(batch, 0)).isEqualTo(world.clock.wallMillis());
         assertThat(BatchHeader.attributes(batch, 0)).isEqualTo(BatchHeader.LOG_APPEND_TIME);
+    }
+
+    @Test
+    void onlyABatchFromTheFutureIsMarked() {
+        PartitionLog log = world.open(0);
+        for (int aheadMillis = 0; aheadMillis < 2; aheadMillis++) {
+            ByteBuf batch = Unpooled.buffer();
+            var builder = new BatchBuilder();
+            builder.begin(batch, 0);
+            builder.append(
+                    world.clock.wallMillis() + aheadMillis, null, null, Unpooled.EMPTY_BUFFER, 0);
+            builder.finish();
+            world.append(log, batch);
+        }
+
+        assertThat(Batches.split(world.fetch(log, 0, 1000, Visibility.SEQUENCED)))
+                .map(Unpooled::wrappedBuffer)
+                .allMatch(
+                        it ->
+                                BatchFormat.storedCrc(it, 0)
+                                        == BatchFormat.computeCrc(it, 0, it.readableBytes()))
+                .extracting(it -> (int) BatchFormat.attributes(it, 0))
+                .containsExactly(0, BatchFormat.TIMESTAMP_AHEAD);
     }
 
     @Test

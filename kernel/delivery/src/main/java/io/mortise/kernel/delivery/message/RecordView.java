@@ -57,6 +57,7 @@ public final class RecordView implements StoredMessage {
     private long timestampMillis;
     private long orderStamp;
     private long batchMaxTimestamp;
+    private boolean timestampWasAhead;
     private int keyIndex;
     private int keyLength;
     private boolean keyInAddress;
@@ -90,6 +91,7 @@ public final class RecordView implements StoredMessage {
         timestampMillis = cursor.timestampMillis();
         orderStamp = cursor.orderStamp();
         batchMaxTimestamp = cursor.batchMaxTimestamp();
+        timestampWasAhead = cursor.timestampWasAhead();
         keyIndex = cursor.keyIndex();
         keyLength = cursor.keyLength();
         valueIndex = cursor.valueIndex();
@@ -131,6 +133,7 @@ public final class RecordView implements StoredMessage {
         timestampMillis = copy.timestampMillis;
         orderStamp = OrderStamp.NONE;
         batchMaxTimestamp = timestampMillis;
+        timestampWasAhead = false;
         keyIndex = 0;
         keyLength = copy.keyLength;
         keyInAddress = copy.keyInAddress;
@@ -272,15 +275,17 @@ public final class RecordView implements StoredMessage {
 
     /**
      * Returns the key by which stored records of different partitions are merged: the stamp, or
-     * else the batch timestamp. A timestamp in the future sorts first, because it would otherwise
-     * block its partition.
+     * else the batch timestamp. A timestamp that is or was in the future sorts before all others,
+     * because the later records of its partition would otherwise be overtaken.
      */
     public long mergeKey() {
         if (orderStamp != OrderStamp.NONE) {
             return orderStamp;
         }
-        boolean plausible = batchMaxTimestamp > 0 && batchMaxTimestamp <= nowMillis;
-        return plausible ? OrderStamp.ofMillis(batchMaxTimestamp) : OrderStamp.NONE;
+        long millis = Math.clamp(batchMaxTimestamp, 0, nowMillis);
+        return timestampWasAhead || millis < batchMaxTimestamp
+                ? millis
+                : OrderStamp.ofMillis(millis);
     }
 
     public void committedAt(long marker) {

@@ -264,17 +264,18 @@ public final class Sequencer {
             Placement into) {
         int bytes = batches.readableBytes();
         int first = chunk.limit();
-        long time = log.settings().logAppendTime() ? context.clock().wallMillis() : -1;
+        long now = context.clock().wallMillis();
+        long time = log.settings().logAppendTime() ? now : -1;
         if (marker != null && marker.marker().commit()) {
             TransactionMarker.stampFirstOffset(
                     batches, state.openFrom(marker.marker().producerId()));
         }
         chunk.memory.setBytes(first, batches, batches.readerIndex(), bytes);
-        long next = stamp.stamp(chunk, first, first + bytes, base, epoch, time);
+        long next = stamp.stamp(chunk, first, first + bytes, base, epoch, time, now);
         if (marker != null) {
-            state.remember(marker.marker(), base, context.clock().wallMillis());
+            state.remember(marker.marker(), base, now);
         } else if (AppendCheck.produced(batches, batches.readerIndex())) {
-            state.remember(chunk.view, first, time, context.clock().wallMillis());
+            state.remember(chunk.view, first, time, now);
         }
         state.placed(epoch, base, bytes);
         chunk.publish(first + bytes, next, context.clock().nanoTime());

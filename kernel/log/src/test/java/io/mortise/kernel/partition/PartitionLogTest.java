@@ -272,7 +272,7 @@ final class PartitionLogTest {
                         it ->
                                 BatchFormat.storedCrc(it, 0)
                                         == BatchFormat.computeCrc(it, 0, it.readableBytes()))
-                .extracting(it -> (int) BatchFormat.attributes(it, 0))
+                .extracting(it -> BatchFormat.attributes(it, 0))
                 .containsExactly(0, BatchFormat.TIMESTAMP_AHEAD);
     }
 

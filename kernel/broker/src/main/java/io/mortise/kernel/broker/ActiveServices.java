@@ -490,10 +490,12 @@ final class ActiveServices {
         }
     }
 
-    /** Makes the append order continue after that of earlier leaders, whose clocks may be ahead. */
-    private void continueOrder(AppendOrder order) {
+    /** Makes the append order continue after that of earlier leaders or processes. */
+    private void continueOrder(AppendOrder order) throws IOException {
         ClusterNode cluster = node.cluster();
-        if (cluster != null) {
+        if (cluster == null) {
+            closings.add(new OrderClockFile(files, order, clock, scheduler), OrderClockFile::close);
+        } else {
             order.advanceTo(cluster.replicator().trackOrder(order::issued));
         }
     }

@@ -113,7 +113,7 @@ final class OnlineSession
         this.noted = new NotedDeliveries(this, inFlight, journal);
         this.outgoing = new Outgoing(receiver, host.counters(), journal, inFlight, noted, resumed);
         this.places = new ReadingPlaces(this, subscriptions, resumed, journal);
-        this.retained = new RetainedDelivery(this, journal, inFlight);
+        this.retained = new RetainedDelivery(this, journal, inFlight, places);
         this.shared = new SharedSubscriptions(this, host.groups(), inFlight);
         this.saver = new PositionSaver(this, places, resumed, journal, host.tables());
         this.subscribing =
@@ -360,7 +360,8 @@ final class OnlineSession
         saver.matched(feed);
         boolean ready =
                 started && places.allLive() && noted.redelivered() && retained.done() && !blocked();
-        if (!ready || !outgoing.deliver(record, target, feed, false)) {
+        Target current = ready ? retained.withoutSuperseded(target, feed, record) : target;
+        if (current != null && (!ready || !outgoing.deliver(record, current, feed, false))) {
             fallBehind(feed, record, early);
         }
     }
@@ -488,14 +489,15 @@ final class OnlineSession
     }
 
     /**
-     * Returns the target without the subscriptions that are newer than the record, or null if all
-     * are newer.
+     * Returns the target without the subscriptions that are newer than the record or have received
+     * a newer retained message, or null if none is left.
      */
     private @Nullable Target begun(Target target, Feed feed, RecordView record) {
+        Target current = retained.withoutSuperseded(target, feed, record);
         FilterStarts starts = filterStarts();
-        return starts.isEmpty()
-                ? target
-                : target.restrictedTo(it -> starts.includes(it, feed.key(), record));
+        return current == null || starts.isEmpty()
+                ? current
+                : current.restrictedTo(it -> starts.includes(it, feed.key(), record));
     }
 
     /**

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.feed.Feed;
+import io.mortise.kernel.delivery.feed.Target;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.broker.AddressFilter;
@@ -89,6 +91,7 @@ final class RetainedDelivery {
     private final OnlineSession session;
     private final Journal journal;
     private final InFlight inFlight;
+    private final ReadingPlaces places;
     private final RecordView view = new RecordView();
 
     /** The next messages to send. */
@@ -97,10 +100,15 @@ final class RetainedDelivery {
     /** The unfinished searches, in order; null if no search was ever started. */
     private @Nullable LinkedHashMap<AddressFilter, Wish> searches;
 
+    /** Null while no retained message was sent ahead of the session's position. */
+    private @Nullable SupersededRecords superseded;
+
     private boolean loading;
 
-    RetainedDelivery(OnlineSession session, Journal journal, InFlight inFlight) {
+    RetainedDelivery(
+            OnlineSession session, Journal journal, InFlight inFlight, ReadingPlaces places) {
         this.session = session;
+        this.places = places;
         this.journal = journal;
         this.inFlight = inFlight;
     }
@@ -181,6 +189,32 @@ final class RetainedDelivery {
 
     boolean done() {
         return searches == null || (searches.isEmpty() && items.isEmpty());
+    }
+
+    /** See {@link SupersededRecords#filter}. */
+    @Nullable Target withoutSuperseded(Target target, Feed feed, RecordView record) {
+        if (superseded == null) {
+            return target;
+        }
+        Target remaining = superseded.filter(target, feed, record);
+        superseded = superseded.isEmpty() ? null : superseded;
+        return remaining;
+    }
+
+    /** Remembers a message that was sent if the session has yet to read its record. */
+    private void supersedeEarlierRecords(Item item) {
+        RetainedMessage message = item.message;
+        Feed feed =
+                SysTopics.made(message)
+                        ? null
+                        : session.context().delivery.feeds().of(message.partition());
+        if (feed != null && places.position(feed).offset() <= message.offset()) {
+            superseded = superseded == null ? new SupersededRecords() : superseded;
+            superseded.add(
+                    message,
+                    item.wish.subscription,
+                    item.wish.isNew && message.sequence <= item.wish.sequence);
+        }
     }
 
     /** Discards all unsent messages when the connection has ended. */
@@ -360,7 +394,10 @@ final class RetainedDelivery {
         boolean taken = session.hand(view.present(qos, true, false, item.identifier, identifiers));
         if (!taken) {
             item.loaded = null; // A stalled subscriber must not pin a large message.
-        } else if (qos > 0) {
+            return false;
+        }
+        supersedeEarlierRecords(item);
+        if (qos > 0) {
             int slot = inFlight.find(item.identifier);
             inFlight.state(slot, InFlight.SENT);
             if (qos == 1 && item.wish.isNew && journal.kept()) {
@@ -371,6 +408,6 @@ final class RetainedDelivery {
                                 item.identifier, InFlight.SENT, 1, Objects.requireNonNull(place)));
             }
         }
-        return taken;
+        return true;
     }
 }

@@ -98,6 +98,28 @@ class PublisherOrderTest {
                 .containsExactly("retained true", "after false");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 1", "false, 0", "false, 1", "false, 2"})
+    void noOlderValueFollowsARetainedMessage(boolean clean, int qos) {
+        world.topics.add("t", 1).partitions().getFirst().forceNanos = 200_000_000;
+        Client subscriber = world.connected("s", clean, clean ? 0 : 3600, 10);
+        subscriber.subscribe("t/other", 1);
+        Client publisher = world.connected("p");
+        publisher.publish("t/other", "other", 1);
+        World.numbers(0, 3)
+                .forEach(it -> publisher.publish(World.message("t/state", it, qos, true, -1)));
+        world.run(1);
+
+        subscriber.subscribe("t/state", 2);
+        publisher.publish(World.message("t/state", "3", qos, true, -1));
+        world.run(1_000);
+
+        assertThat(subscriber.payloads())
+                .contains("other")
+                .filteredOn(it -> !it.equals("other"))
+                .containsExactly("2", "3");
+    }
+
     @Test
     void aWaitingSubscribeTakesEffectIfTheClientDisconnects() {
         Client client = world.connected("c", false, 3600, 10);

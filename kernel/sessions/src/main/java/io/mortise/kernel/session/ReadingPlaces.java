@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -34,11 +36,14 @@ final class ReadingPlaces {
     private final ResumedState resumed;
     private final Journal journal;
 
-    private final ArrayList<CatchUpReader> readers = new ArrayList<>(0);
-    private Map<Feed, CatchUpReader> readersByFeed = new HashMap<>();
+    private Map<Feed, CatchUpReader> readers = new LinkedHashMap<>();
+
+    /** The readers that are not in the merge, because they are new or have nothing to read. */
+    private final ArrayList<CatchUpReader> idle = new ArrayList<>(0);
+
     private int peakReaders;
 
-    /** Null while the session has never been behind. */
+    /** Null unless the session is behind. */
     private @Nullable BacklogMerge merge;
 
     /**
@@ -71,7 +76,7 @@ final class ReadingPlaces {
 
     /** Returns true if the session is behind in the feed's partition. */
     boolean behind(Feed feed) {
-        return readersByFeed.containsKey(feed);
+        return readers.containsKey(feed);
     }
 
     /** Called when a feed offers a message that the session leaves to an existing reader. */
@@ -82,9 +87,9 @@ final class ReadingPlaces {
     }
 
     private void add(CatchUpReader reader) {
-        readers.add(reader);
+        idle.add(reader);
         merge().reset();
-        readersByFeed.put(reader.feed(), reader);
+        readers.put(reader.feed(), reader);
         peakReaders = Math.max(peakReaders, readers.size());
     }
 
@@ -129,7 +134,7 @@ final class ReadingPlaces {
                 ChangedPartitions.of(session.context().delivery).since(table);
         partitions.addAll(saved.explicit().keySet());
         partitions.addAll(resumed.partitionsWithFinished());
-        readers.forEach(reader -> partitions.add(reader.feed().key()));
+        readers.keySet().forEach(feed -> partitions.add(feed.key()));
         return partitions;
     }
 
@@ -244,19 +249,31 @@ final class ReadingPlaces {
      * @return true if the caller should run another step immediately
      */
     boolean step() {
-        boolean more = !readers.isEmpty() && merge().run(readers);
-        readers.removeIf(this::over);
+        if (readers.isEmpty()) {
+            return false;
+        }
+        idle.removeIf(merge()::addIfHasRecords);
+        boolean more = merge().run();
+        idle.removeIf(this::over);
         if (readers.size() < peakReaders / SHRINK_FACTOR) {
-            readers.trimToSize();
-            readersByFeed = new HashMap<>(readersByFeed);
+            idle.trimToSize();
+            readers = new LinkedHashMap<>(readers);
             peakReaders = readers.size();
+        }
+        if (readers.isEmpty()) {
+            merge = null;
         }
         return more;
     }
 
     BacklogMerge merge() {
         if (merge == null) {
-            merge = new BacklogMerge(session.context().delivery, session, session::proceed);
+            merge =
+                    new BacklogMerge(
+                            session.context().delivery,
+                            session,
+                            session::proceed,
+                            reader -> idle.add((CatchUpReader) reader));
         }
         return merge;
     }
@@ -273,41 +290,39 @@ final class ReadingPlaces {
 
     /** Closes the readers that have caught up or that no subscription needs any more. */
     void forgetUnwanted() {
-        readers.removeIf(
-                reader -> {
-                    boolean unwanted = !subscriptions.mayHold(reader.feed().topic());
-                    if (unwanted) {
-                        drop(reader);
-                    }
-                    return unwanted || over(reader);
-                });
+        for (CatchUpReader reader : List.copyOf(readers.values())) {
+            if (!subscriptions.mayHold(reader.feed().topic()) || reader.caughtUp()) {
+                drop(reader);
+            }
+        }
+        idle.removeIf(reader -> !readers.containsKey(reader.feed()));
         if (!readers.isEmpty()) {
             session.proceed(); // The others may have waited for a closed reader.
         }
     }
 
     private void drop(CatchUpReader reader) {
-        readersByFeed.remove(reader.feed());
+        readers.remove(reader.feed());
         reader.end();
     }
 
     /** Closes all readers. The positions are unknown afterwards. */
     void end() {
-        readers.forEach(CatchUpReader::end);
+        readers.values().forEach(CatchUpReader::end);
         readers.clear();
-        readersByFeed.clear();
+        idle.clear();
     }
 
     /** Returns the position before the next message that the session is to get from a partition. */
     LogPosition position(Feed feed) {
-        CatchUpReader reader = readersByFeed.get(feed);
+        CatchUpReader reader = readers.get(feed);
         return reader == null ? feed.position() : reader.position();
     }
 
     /** Returns the positions in all partitions in which the session is behind. */
     Map<PartitionKey, LogPosition> positionsBehind() {
         Map<PartitionKey, LogPosition> positions = new HashMap<>();
-        readers.forEach(reader -> positions.put(reader.feed().key(), reader.position()));
+        readers.forEach((feed, reader) -> positions.put(feed.key(), reader.position()));
         return positions;
     }
 }

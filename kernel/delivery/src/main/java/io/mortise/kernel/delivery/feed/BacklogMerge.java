@@ -8,15 +8,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
 
 /**
  * Reads one subscriber's backlog from several partitions in the order of {@link
  * RecordView#mergeKey}. The merge stores one key for each partition and no records: an input reads
- * until it reaches a record that is not {@linkplain #admits admitted}. Confined to the subscriber's
- * event loop.
+ * until it reaches a record that is not {@linkplain #admits admitted}. The inputs stay sorted
+ * between runs, so the cost of a run does not grow with the number of partitions. Confined to the
+ * subscriber's event loop.
  */
 public final class BacklogMerge {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogMerge.class);
@@ -36,6 +39,12 @@ public final class BacklogMerge {
 
         private boolean exact;
         private boolean skipped;
+
+        /** The merge that this input was added to, or null. */
+        private @Nullable BacklogMerge merge;
+
+        /** The position in that merge's heap. */
+        int index;
 
         /** Returns true if records are left to read. */
         protected abstract boolean hasRecords();
@@ -66,26 +75,47 @@ public final class BacklogMerge {
 
         /** Sets the bound to the key of the next record. */
         protected final void nextIs(RecordView record) {
-            bound = record.mergeKey();
-            exact = true;
+            setBound(record.mergeKey(), true);
         }
 
         /** Resets the bound because the next record has changed and may have a lower key. */
         protected final void nextIsUnknown() {
-            bound = UNKNOWN;
-            exact = false;
+            setBound(UNKNOWN, false);
         }
 
         /** Raises the bound for a record that the input skipped without consulting the merge. */
         protected final void passed(RecordView record) {
-            bound = Math.max(bound, record.orderStamp());
-            exact = false;
+            setBound(Math.max(bound, record.orderStamp()), false);
+        }
+
+        private void setBound(long key, boolean isExact) {
+            boolean moves = key != bound;
+            bound = key;
+            exact = isExact;
+            if (merge != null && moves) {
+                merge.heap.update(this);
+            }
+        }
+
+        /** Removes this input from its merge, if any. */
+        public final void leaveMerge() {
+            if (merge != null) {
+                merge.remove(this);
+            }
         }
     }
 
     private final DeliveryLoop loop;
     private final Subscriber subscriber;
     private final Runnable requestRun;
+    private final Consumer<Input> onExhausted;
+    private final InputHeap heap = new InputHeap();
+
+    /** The inputs whose next record may be unknown, which can be read ahead. */
+    private final SequencedSet<Input> unknown = new LinkedHashSet<>(0);
+
+    /** The inputs that were reading ahead at the end of the last run. */
+    private final List<Input> readingAhead = new ArrayList<>(0);
 
     /** The input that may deliver records up to {@link #limit}, also when its read completes. */
     private @Nullable Input current;
@@ -99,65 +129,115 @@ public final class BacklogMerge {
      * Creates a merge.
      *
      * @param requestRun schedules another call of {@link #run}
+     * @param onExhausted called with an input that was removed because it has no records left
      */
-    public BacklogMerge(DeliveryLoop loop, Subscriber subscriber, Runnable requestRun) {
+    public BacklogMerge(
+            DeliveryLoop loop,
+            Subscriber subscriber,
+            Runnable requestRun,
+            Consumer<Input> onExhausted) {
         this.loop = loop;
         this.subscriber = subscriber;
         this.requestRun = requestRun;
+        this.onExhausted = onExhausted;
+    }
+
+    /** Adds an input unless the merge has it already. */
+    public void add(Input input) {
+        if (input.merge == null) {
+            input.merge = this;
+            heap.add(input);
+            current = null;
+        }
+        if (!input.exact) {
+            unknown.add(input);
+        }
+    }
+
+    /** Adds an input if it has records, and returns true if so. */
+    public boolean addIfHasRecords(Input input) {
+        boolean hasRecords = input.hasRecords();
+        if (hasRecords) {
+            add(input);
+        }
+        return hasRecords;
+    }
+
+    private void remove(Input input) {
+        heap.remove(input);
+        input.merge = null;
+        unknown.remove(input);
+        readingAhead.remove(input);
+    }
+
+    /** Removes all inputs. */
+    public void clear() {
+        for (Input input = heap.first(); input != null; input = heap.first()) {
+            remove(input);
+        }
+        current = null;
     }
 
     /** Reads until the subscriber is full, and returns true if another run can follow at once. */
-    public boolean run(List<? extends Input> inputs) {
+    public boolean run() {
+        List<Input> unavailable = new ArrayList<>(0);
         running = true;
         try {
-            return merge(inputs);
+            return merge(unavailable);
         } finally {
             running = false;
+            Input reader = current;
+            unavailable.forEach(this::add);
+            current = reader;
         }
     }
 
-    private boolean merge(List<? extends Input> inputs) {
+    private boolean merge(List<Input> unavailable) {
         current = null;
-        var heap = new PriorityQueue<Input>(Math.max(1, inputs.size()), BacklogMerge::compare);
-        for (Input input : inputs) {
-            if (input.hasRecords()) {
-                heap.add(input);
-            }
-        }
         int steps = heap.size();
         int switches = heap.size() + MAX_SWITCHES;
-        while (!heap.isEmpty() && steps > 0 && switches > 0) {
-            Input input = heap.remove();
+        for (Input input = heap.first();
+                input != null && steps > 0 && switches > 0;
+                input = heap.first()) {
+            if (removeIfExhausted(input)) {
+                continue;
+            }
+            Input second = heap.second();
             current = input;
-            limit = heap.isEmpty() ? Long.MAX_VALUE : limit(input, heap.element());
+            limit = second == null ? Long.MAX_VALUE : limit(input, second);
             yielded = false;
             boolean more = input.step();
-            if (!input.hasRecords()) {
+            if (removeIfExhausted(input)) {
                 continue;
+            }
+            if (!input.exact) {
+                unknown.add(input);
             }
             if (yielded) {
                 switches--;
-                heap.add(input);
             } else if (more) {
                 steps--;
-                heap.add(input);
             } else if (input.isUnavailable()) {
-                warnOnce(input, heap);
+                input.leaveMerge();
+                unavailable.add(input);
+                warnOnce(input);
             } else {
                 if (input.reading()) {
-                    findNextRecords(heap);
+                    readAhead(input);
                 }
                 return false;
             }
         }
         current = null;
-        return !heap.isEmpty();
+        return heap.size() > 0;
     }
 
-    private static int compare(Input a, Input b) {
-        return a.bound == b.bound
-                ? Boolean.compare(b.winsTies(), a.winsTies())
-                : Long.compare(a.bound, b.bound);
+    private boolean removeIfExhausted(Input input) {
+        if (input.merge != null && !input.hasRecords()) {
+            remove(input);
+            onExhausted.accept(input);
+        }
+        return input.merge == null;
     }
 
     private static long limit(Input first, Input second) {
@@ -165,19 +245,39 @@ public final class BacklogMerge {
     }
 
     /** Lets the other inputs find their next record while the first input waits for a disk read. */
-    private static void findNextRecords(Collection<Input> inputs) {
-        List<Input> unknown = inputs.stream().filter(it -> !it.exact).toList();
-        long reads = 1 + unknown.stream().filter(Input::reading).count();
-        for (Input input : unknown) {
-            if (reads < MAX_CONCURRENT_READS && !input.reading()) {
+    private void readAhead(Input first) {
+        for (Input input : List.copyOf(readingAhead)) {
+            if (!input.reading()) {
+                readingAhead.remove(input);
+                keepIfUnknown(input);
+            }
+        }
+        for (int i = unknown.size();
+                i > 0 && !unknown.isEmpty() && readingAhead.size() + 1 < MAX_CONCURRENT_READS;
+                i--) {
+            Input input = unknown.removeFirst();
+            if (input.exact || input.equals(first) || readingAhead.contains(input)) {
+                continue;
+            }
+            if (!input.reading() && input.hasRecords()) {
                 input.step();
-                reads += input.reading() ? 1 : 0;
+            }
+            if (input.reading() && input.merge != null) {
+                readingAhead.add(input);
+            } else {
+                keepIfUnknown(input);
             }
         }
     }
 
-    private void warnOnce(Input input, Collection<Input> others) {
-        if (!input.skipped && !others.isEmpty()) {
+    private void keepIfUnknown(Input input) {
+        if (!removeIfExhausted(input) && !input.exact) {
+            unknown.add(input);
+        }
+    }
+
+    private void warnOnce(Input input) {
+        if (!input.skipped && heap.size() > 0) {
             input.skipped = true;
             LOG.warn(
                     "Cannot read {}. Delivery to {} continues from other partitions, so these"

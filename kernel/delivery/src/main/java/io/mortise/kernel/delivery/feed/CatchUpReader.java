@@ -141,6 +141,7 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
     public void end() {
         ended = true;
         cursor.close();
+        leaveMerge();
     }
 
     /** Returns true if the session can return to live delivery. */

@@ -23,7 +23,7 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The active messages of one queue in one partition: those that are ready, in flight or delayed.
@@ -343,8 +343,18 @@ public final class ActiveMessages extends MessageSource {
     }
 
     @Override
-    public void collect(int minPriority, List<ReadyQueue> into) {
+    public void collect(int minPriority, Consumer<ReadyQueue> into) {
         lines.collect(minPriority, into);
+    }
+
+    @Override
+    public boolean needsStep() {
+        return backlog.progress().behind() || lines.any(ReadyQueue::lookDue);
+    }
+
+    @Override
+    public boolean isReading() {
+        return backlog.progress().isReading() || lines.any(ReadyQueue::reading);
     }
 
     @Override

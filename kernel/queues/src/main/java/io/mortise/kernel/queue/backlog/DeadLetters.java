@@ -18,6 +18,7 @@ import io.mortise.spi.queue.DeathReason;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The dead letters of one queue in one partition, kept until a dead-letter consumer settles them.
@@ -152,8 +153,20 @@ public final class DeadLetters extends MessageSource {
     }
 
     @Override
-    public void collect(int minPriority, List<ReadyQueue> into) {
-        into.add(line);
+    public void collect(int minPriority, Consumer<ReadyQueue> into) {
+        if (!line.isEmpty()) {
+            into.accept(line);
+        }
+    }
+
+    @Override
+    public boolean needsStep() {
+        return false;
+    }
+
+    @Override
+    public boolean isReading() {
+        return line.reading();
     }
 
     @Override

@@ -80,6 +80,11 @@ public final class ReadPosition {
         heldStamp = record.orderStamp();
     }
 
+    /** Returns true while catching up waits for the disk. */
+    boolean isReading() {
+        return behind != null && behind.reading();
+    }
+
     /** Returns true if catching up must stop before a record, because an earlier one is pending. */
     public boolean holdsBack(RecordView record) {
         heldStamp = record.orderStamp();

@@ -10,9 +10,9 @@ import io.mortise.kernel.queue.offset.Offsets;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * The ready messages of one source, with one {@link ReadyQueue} per priority. Confined to the
@@ -90,11 +90,21 @@ public final class ReadyQueues {
         return more;
     }
 
-    /** Adds the non-empty ready queues of {@code minPriority} and above to {@code into}. */
-    void collect(int minPriority, List<ReadyQueue> into) {
+    /** Returns true if one of the ready queues passes a test. */
+    boolean any(Predicate<ReadyQueue> test) {
+        for (ReadyQueue each : lines) {
+            if (test.test(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Visits the non-empty ready queues of {@code minPriority} and above. */
+    void collect(int minPriority, Consumer<ReadyQueue> into) {
         for (int i = minPriority; i < lines.length; i++) {
             if (!lines[i].isEmpty()) {
-                into.add(lines[i]);
+                into.accept(lines[i]);
             }
         }
     }

@@ -10,9 +10,9 @@ import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Dispatches a queue's ready messages to its consumers. Active messages and dead letters have
@@ -20,15 +20,20 @@ import java.util.List;
  */
 public final class Dispatcher {
     private static final long PAUSE_NANOS = 1_000_000;
+    private static final int NOT_MERGING = -1;
 
     private final QueueState queue;
     private final Consumers consumers;
 
-    /** The sources that have pending work. */
-    private final ArrayDeque<MessageSource> waiting = new ArrayDeque<>(1);
+    private final PendingSources waiting = new PendingSources();
 
     private final BacklogMerge merge;
+    private final Consumer<ReadyQueue> addToMerge;
     private final DeathOrder deaths = new DeathOrder();
+
+    /** The lowest priority of the ready queues that are in the merge. */
+    private int mergedPriority = NOT_MERGING;
+
     private boolean scheduled;
     private boolean pausing;
     private boolean trimming;
@@ -38,7 +43,11 @@ public final class Dispatcher {
         this.consumers = consumers;
         this.merge =
                 new BacklogMerge(
-                        queue.executor().delivery(), queue.owner(), this::scheduleDispatch);
+                        queue.executor().delivery(),
+                        queue.owner(),
+                        this::scheduleDispatch,
+                        _ -> {});
+        this.addToMerge = merge::add;
     }
 
     public Consumers consumers() {
@@ -47,21 +56,36 @@ public final class Dispatcher {
 
     /** Returns true if this dispatcher has no consumers and no pending work. */
     boolean unused() {
-        return waiting.isEmpty() && !scheduled && consumers.none();
+        return isIdle() && !scheduled && consumers.none();
     }
 
     /** Registers a source for dispatching if it has pending work. */
     public void waits(MessageSource source) {
-        if (!source.listed && source.waits()) {
-            source.listed = true;
-            waiting.add(source);
+        waiting.add(source);
+        if (mergedPriority != NOT_MERGING) {
+            source.collect(mergedPriority, addToMerge);
         }
+    }
+
+    /** Called when a source has lost a ready message. */
+    void changed(MessageSource source) {
+        waiting.changed(source);
+    }
+
+    /** Has the next run look at every source. */
+    void allChanged() {
+        waiting.all().forEach(waiting::changed);
+    }
+
+    private boolean isIdle() {
+        return waiting.all().isEmpty();
     }
 
     /** Removes a source whose partition the queue no longer reads. */
     public void forget(MessageSource source) {
         if (source.listed) {
             waiting.remove(source);
+            source.collect(0, ReadyQueue::leaveMerge);
             scheduleDispatchIfWaiting();
         }
     }
@@ -70,7 +94,7 @@ public final class Dispatcher {
     @Nullable MessageSource oldest() {
         MessageSource oldest = null;
         long least = Long.MAX_VALUE;
-        for (MessageSource each : waiting) {
+        for (MessageSource each : waiting.all()) {
             long arrival = each.oldestArrival();
             if (arrival < least) {
                 least = arrival;
@@ -82,7 +106,7 @@ public final class Dispatcher {
 
     /** Schedules a dispatch run if any source has pending work. */
     public void scheduleDispatchIfWaiting() {
-        if (!waiting.isEmpty()) {
+        if (!isIdle()) {
             scheduleDispatch();
         }
     }
@@ -115,7 +139,7 @@ public final class Dispatcher {
             return;
         }
         queue.executor().delivery().beginBacklogRun(queue.owner());
-        boolean more = queue.isFifo() ? dispatchInOrder() : stepEach(true);
+        boolean more = queue.isFifo() ? dispatchInOrder() : dispatchInTurn();
         queue.executor().delivery().endRun();
         if (more) {
             scheduleDispatch();
@@ -124,35 +148,39 @@ public final class Dispatcher {
         }
     }
 
-    /** Lets each source search its log, expire messages and, if {@code delivers}, deliver them. */
-    private boolean stepEach(boolean delivers) {
+    /** Lets each source search its log, expire messages and deliver them. */
+    private boolean dispatchInTurn() {
+        mergeFrom(NOT_MERGING);
         int highest = highest();
-        boolean more = false;
-        for (int i = waiting.size(); i > 0; i--) {
-            MessageSource next = waiting.remove(); // Rotate the sources for fairness.
-            next.listed = false;
-            more |=
-                    next.step(
-                            delivers && next.top() >= highest && consumers.room() && !queue.full());
-            waits(next);
+        return waiting.stepAll(
+                next -> next.step(next.top() >= highest && consumers.room() && !queue.full()));
+    }
+
+    private void mergeFrom(int priority) {
+        if (priority != mergedPriority) {
+            mergedPriority = priority;
+            merge.clear();
+            if (priority != NOT_MERGING) {
+                waiting.all().forEach(source -> source.collect(priority, addToMerge));
+            }
         }
-        return more;
     }
 
     private boolean dispatchInOrder() {
         merge.reset();
-        trimming = !waiting.isEmpty() && waiting.element().isActive() && queue.limits().overflows();
+        trimming =
+                !isIdle()
+                        && waiting.all().iterator().next().isActive()
+                        && queue.limits().overflows();
         boolean searching = hasSeveralSources() && isSearching();
         int priority = highest();
         boolean more = false;
         if (!searching && (trimming || (consumers.room() && !queue.full()))) {
-            more =
-                    deaths.first() == null
-                            ? merge.run(lines(trimming ? 0 : priority))
-                            : dispatchDeaths();
+            mergeFrom(trimming ? 0 : priority);
+            more = deaths.first() == null ? merge.run() : dispatchDeaths();
         }
         long ready = queue.limits().ready();
-        more |= stepEach(false);
+        more |= waiting.stepUnfinished();
         return more
                 || ready != queue.limits().ready()
                 || (searching && !isSearching())
@@ -176,28 +204,23 @@ public final class Dispatcher {
     /** Called before a dead letter is added to its ready queue. */
     public void died(ReadyQueue line, long offset, DeathReason reason) {
         if (queue.isFifo()) {
-            deaths.add(line, offset, reason, !waiting.isEmpty());
+            deaths.add(line, offset, reason, !isIdle());
         }
     }
 
-    private List<ReadyQueue> lines(int minPriority) {
-        List<ReadyQueue> lines = new ArrayList<>(waiting.size());
-        waiting.forEach(source -> source.collect(minPriority, lines));
+    private List<ReadyQueue> lines() {
+        List<ReadyQueue> lines = new ArrayList<>();
+        waiting.all().forEach(source -> source.collect(0, lines::add));
         return lines;
     }
 
     boolean hasSeveralSources() {
-        return waiting.size() > 1;
+        return waiting.all().size() > 1;
     }
 
     /** Returns true if a partition may have earlier messages than those that are known. */
     public boolean isSearching() {
-        for (MessageSource each : waiting) {
-            if (each.isSearching()) {
-                return true;
-            }
-        }
-        return false;
+        return !isIdle() && waiting.anyUnfinished(MessageSource::isSearching);
     }
 
     /**
@@ -223,12 +246,12 @@ public final class Dispatcher {
         return queue.options().messageTtlMillis() >= 0
                 && queue.isFifo()
                 && (isSearching()
-                        || lines(0).stream()
+                        || lines().stream()
                                 .anyMatch(line -> line.mayHaveExpiredBefore(dead.mergeKey())));
     }
 
     private boolean nothingReady() {
-        for (MessageSource each : waiting) {
+        for (MessageSource each : waiting.all()) {
             if (!each.isBlocked()) {
                 return false;
             }
@@ -244,7 +267,7 @@ public final class Dispatcher {
     private int highest() {
         int highest = 0;
         if (queue.options().maxPriority() > 0) {
-            for (MessageSource each : waiting) {
+            for (MessageSource each : waiting.all()) {
                 highest = Math.max(highest, each.top());
             }
         }
@@ -255,5 +278,6 @@ public final class Dispatcher {
     void end(Refusal reason) {
         consumers.end(reason);
         waiting.clear();
+        mergeFrom(NOT_MERGING);
     }
 }

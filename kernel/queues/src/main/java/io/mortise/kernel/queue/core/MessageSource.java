@@ -9,7 +9,7 @@ import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The messages of one queue and partition that go to one kind of consumer: either the active
@@ -18,6 +18,9 @@ import java.util.List;
 public abstract class MessageSource {
     /** True if this source is in its dispatcher's list of sources with pending work. */
     boolean listed;
+
+    /** True if the next dispatch run will check whether this source still has work. */
+    boolean changed;
 
     /** Returns true if a dispatcher has pending work for this source. */
     public final boolean isListed() {
@@ -53,8 +56,14 @@ public abstract class MessageSource {
     /** Returns the highest priority among the ready messages. */
     public abstract int top();
 
-    /** Adds the non-empty ready queues of {@code minPriority} and above to {@code into}. */
-    public abstract void collect(int minPriority, List<ReadyQueue> into);
+    /** Visits the non-empty ready queues of {@code minPriority} and above. */
+    public abstract void collect(int minPriority, Consumer<ReadyQueue> into);
+
+    /** Returns true if this source must read its log even if no consumer has capacity. */
+    public abstract boolean needsStep();
+
+    /** Returns true while a read of the log is in progress. */
+    public abstract boolean isReading();
 
     /** Returns true if older records of the partition still have to be searched for messages. */
     public abstract boolean isSearching();

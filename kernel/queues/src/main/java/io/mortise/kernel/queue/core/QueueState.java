@@ -141,6 +141,9 @@ public final class QueueState {
     /** Sets whether dispatch runs must read the first ready messages to learn their age. */
     public void requestAge(boolean requested) {
         ageRequested = requested;
+        if (requested) {
+            dispatcher().allChanged();
+        }
     }
 
     /** Sends the messages of the current dispatch run to the consumers' event loops. */

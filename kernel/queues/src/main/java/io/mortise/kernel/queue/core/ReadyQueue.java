@@ -104,8 +104,18 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
             if (waiting.isEmpty()) {
                 disarm();
             }
+            shrank();
         }
         return removed;
+    }
+
+    private void shrank() {
+        if (waiting.isEmpty()) {
+            leaveMerge();
+        }
+        if (source.listed) {
+            source.dispatcher().changed(source);
+        }
     }
 
     /**
@@ -126,6 +136,7 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
         }
         if (removed > 0) {
             disarm();
+            shrank();
             source.requireSnapshot();
         }
         return removed;
@@ -193,7 +204,7 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
     }
 
     @Override
-    protected boolean reading() {
+    public boolean reading() {
         return picking != null && picking.reading();
     }
 

@@ -75,6 +75,32 @@ class SessionBacklogTest {
         }
     }
 
+    @Test
+    void aPageCountsEachSessionFromItsOwnPosition(@TempDir Path data) throws Exception {
+        try (var api = new LiveApi(data)) {
+            api.post("/topics", "{'name': 'site', 'partitions': 3}");
+            Mqtt5BlockingClient publisher = api.mqtt("publisher").buildBlocking();
+            publisher.connect();
+            for (int i = 0; i < 5; i++) {
+                Mqtt5BlockingClient device = api.mqtt("device" + i).buildBlocking();
+                device.connectWith().noSessionExpiry().send();
+                subscribe(device, "site/cmd/" + i);
+                subscribe(device, i % 2 == 0 ? "+/all" : "site/all/#");
+                subscribe(device, "site/+");
+                device.disconnect();
+                api.await("/sessions/device" + i, it -> !it.path("connected").asBoolean());
+                publish(publisher, "site/all", MqttQos.AT_LEAST_ONCE, "to all so far");
+            }
+            publish(publisher, "site/cmd/4", MqttQos.AT_LEAST_ONCE, "to one");
+            publisher.disconnect();
+
+            JsonNode rows = api.get("/sessions").path("sessions");
+
+            assertThat(LiveApi.column(rows, "behind")).containsExactly("5", "4", "3", "2", "2");
+            assertThat(LiveApi.column(rows, "behindExact")).containsOnly("true");
+        }
+    }
+
     private static void subscribe(Mqtt5BlockingClient client, String filter) {
         client.subscribeWith().topicFilter(filter).qos(MqttQos.AT_LEAST_ONCE).send();
     }

@@ -4,6 +4,7 @@ package io.mortise.kernel.admin;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -76,6 +77,11 @@ final class Page<T> {
             items.pollLastEntry();
             more = true;
         }
+    }
+
+    /** Returns the items of this page, in order. */
+    Collection<T> items() {
+        return items.values();
     }
 
     /**

@@ -54,10 +54,11 @@ public final class SessionRoutes {
                         page.offer(id, id);
                     }
                 });
+        Map<String, SessionState> states = sessions.findAll(call.tenant(), page.items());
         return page.answer(
                 "sessions",
                 id -> {
-                    SessionState state = sessions.find(call.tenant(), id);
+                    SessionState state = states.get(id);
                     return state == null ? null : row(call, state, state.subscriptions().size());
                 });
     }

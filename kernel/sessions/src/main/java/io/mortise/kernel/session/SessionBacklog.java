@@ -13,7 +13,6 @@ import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.AddressFilter;
-import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
@@ -94,46 +93,38 @@ final class SessionBacklog {
     }
 
     /**
-     * Counts the messages of a topic that are still to be sent. May block.
+     * Returns the query for the messages that are still to be sent.
      *
      * @param table the table identified by {@link #tableId}
-     * @param max the count at which the search may stop
      */
-    long count(
-            Topic topic,
-            PositionTable table,
-            PendingMessages pending,
-            Security security,
-            long max) {
-        List<Subscription> here =
+    PendingMessages.Query query(PositionTable table, Security security) {
+        List<AddressFilter> filters =
                 subscriptions.stream()
-                        .filter(it -> TopicSelection.mayHold(topic, it.filter()))
+                        .map(Subscription::filter)
+                        .filter(it -> !it.shared())
                         .toList();
-        List<AddressFilter> filters = here.stream().map(Subscription::filter).toList();
-        long count = 0;
-        for (int i = 0; i < topic.partitionCount() && !here.isEmpty() && count < max; i++) {
-            PartitionKey key = new PartitionKey(topic.id(), i);
-            Partition partition = topic.partition(i);
-            LogPosition from = positions.in(key, table);
-            if (from == null && stored != null) {
-                from = LogPosition.at(0);
+        return new PendingMessages.Query(filters) {
+            @Override
+            protected @Nullable LogPosition position(PartitionKey partition) {
+                LogPosition from = positions.in(partition, table);
+                if (from == null) {
+                    return stored == null ? null : LogPosition.at(0);
+                }
+                return from.offset() == StoredSession.UNSETTLED ? null : from;
             }
-            if (partition != null && from != null && from.offset() != StoredSession.UNSETTLED) {
-                count +=
-                        pending.count(
-                                partition,
-                                from,
-                                filters,
-                                record -> waits(key, record, here, security),
-                                max - count);
+
+            @Override
+            protected boolean wants(PartitionKey partition, RecordView record) {
+                return waits(partition, record, security);
             }
-        }
-        return count;
+        };
     }
 
     private boolean waits(
-            PartitionKey partition, RecordView record, List<Subscription> here, Security security) {
-        // A disconnected session does not get the QoS 0 messages that it missed.
+            PartitionKey partition,
+            RecordView record,
+            Security security) { // A disconnected session does not get the QoS 0 messages that it
+        // missed.
         boolean skipped =
                 stored != null
                         && (record.publishedQos() == 0
@@ -141,9 +132,11 @@ final class SessionBacklog {
         String address = record.address().toString();
         return !skipped
                 && !record.expired()
-                && here.stream()
-                        .filter(it -> filterStarts.includes(it, partition, record))
-                        .anyMatch(it -> wants(it, record, address))
+                && subscriptions.stream()
+                        .anyMatch(
+                                it ->
+                                        wants(it, record, address)
+                                                && filterStarts.includes(it, partition, record))
                 && security.allowed(principal, host, Operation.READ, ResourceType.TOPIC, address);
     }
 

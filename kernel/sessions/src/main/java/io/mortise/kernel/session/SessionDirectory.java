@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.lookup.PendingMessages;
+import io.mortise.kernel.delivery.lookup.PendingMessages.Query;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.SingleMessage;
@@ -20,8 +21,12 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -37,9 +42,12 @@ public final class SessionDirectory {
     /** The maximum number of log bytes that are read to count one session's backlog. */
     private static final long BACKLOG_BUDGET_BYTES = 4 << 20;
 
+    /** The maximum number of log bytes that are read to count the backlogs of several sessions. */
+    private static final long PAGE_BUDGET_BYTES = 8 << 20;
+
     /**
-     * The maximum number of log bytes that are read to find the sessions with pending messages in a
-     * topic.
+     * * The maximum number of log bytes that are read to find the sessions with pending messages in
+     * a topic.
      */
     private static final long WAITING_BUDGET_BYTES = 256 << 20;
 
@@ -105,34 +113,43 @@ public final class SessionDirectory {
 
     /** Returns a summary of a persistent session, or null if there is none. */
     public @Nullable SessionState find(TenantId tenant, String clientId) {
-        String key = StateLog.key(tenant, clientId);
-        OnlineSession online = registry.online(key);
-        SessionBacklog backlog = backlog(key);
-        if (backlog == null) {
-            return null;
+        return find(tenant, List.of(clientId), BACKLOG_BUDGET_BYTES).get(clientId);
+    }
+
+    /** Returns the summaries of those persistent sessions that exist, by client id. */
+    public Map<String, SessionState> findAll(TenantId tenant, Collection<String> clientIds) {
+        return find(tenant, clientIds, PAGE_BUDGET_BYTES);
+    }
+
+    private Map<String, SessionState> find(
+            TenantId tenant, Collection<String> clientIds, long budgetBytes) {
+        Map<String, Query> queries = new LinkedHashMap<>();
+        for (String clientId : clientIds) {
+            SessionBacklog backlog = backlog(StateLog.key(tenant, clientId));
+            PositionTable table = backlog == null ? null : table(tenant, backlog);
+            if (backlog != null && table != null) {
+                queries.put(clientId, backlog.query(table, services.security()));
+            }
         }
-        var pending = new PendingMessages(services, BACKLOG_BUDGET_BYTES);
-        PositionTable table = table(tenant, backlog);
-        long behind =
-                table == null
-                        ? 0
-                        : topics.all(tenant).stream()
-                                .mapToLong(
-                                        topic ->
-                                                backlog.count(
-                                                        topic,
-                                                        table,
-                                                        pending,
-                                                        services.security(),
-                                                        Long.MAX_VALUE))
-                                .sum();
-        boolean exact = table != null && pending.unfinished() == 0;
-        return log.with(
-                key,
-                stored ->
-                        isPersistent(stored)
-                                ? state(clientId, stored, online, behind, exact)
-                                : null);
+        new PendingMessages(services, budgetBytes)
+                .count(topics.all(tenant), List.copyOf(queries.values()), Long.MAX_VALUE);
+        Map<String, SessionState> found = new HashMap<>();
+        for (String clientId : clientIds) {
+            String key = StateLog.key(tenant, clientId);
+            OnlineSession online = registry.online(key);
+            Query pending = queries.get(clientId);
+            SessionState state =
+                    log.with(
+                            key,
+                            stored ->
+                                    isPersistent(stored)
+                                            ? state(clientId, stored, online, pending)
+                                            : null);
+            if (state != null) {
+                found.put(clientId, state);
+            }
+        }
+        return found;
     }
 
     /** Returns true if the session is persistent. Other sessions store only their will. */
@@ -187,11 +204,12 @@ public final class SessionDirectory {
             return backlog.hasInFlight(topic);
         }
         PositionTable table = table(topic.tenant(), backlog);
-        int unfinished = pending.unfinished();
-        return backlog.hasInFlight(topic)
-                || table == null
-                || backlog.count(topic, table, pending, services.security(), 1) > 0
-                || pending.unfinished() > unfinished;
+        if (backlog.hasInFlight(topic) || table == null) {
+            return true;
+        }
+        Query query = backlog.query(table, services.security());
+        pending.count(List.of(topic), List.of(query), 1);
+        return query.count() > 0 || !query.isExact();
     }
 
     private static <T> T onLoop(OnlineSession online, Supplier<T> look, T ifEnded) {
@@ -267,8 +285,7 @@ public final class SessionDirectory {
             String clientId,
             StoredSession stored,
             @Nullable OnlineSession online,
-            long behind,
-            boolean exact) {
+            @Nullable Query pending) {
         boolean connected = stored.disconnectedAtMillis == StoredSession.CONNECTED;
         return new SessionState(
                 clientId,
@@ -280,7 +297,7 @@ public final class SessionDirectory {
                 // A racy read of one int: at worst slightly stale, and it saves a listing one
                 // hand-off to the event loop per row.
                 online == null ? stored.outbound.size() : online.inFlight().size(),
-                behind,
-                exact);
+                pending == null ? 0 : pending.count(),
+                pending != null && pending.isExact());
     }
 }

@@ -2,41 +2,89 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.delivery.lookup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.message.BatchWalk;
 import io.mortise.kernel.delivery.message.LogPosition;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.delivery.read.BlockingCursor;
 import io.mortise.kernel.delivery.read.CommitOrder;
 import io.mortise.kernel.delivery.read.LogReader;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.postings.Selection;
-import io.mortise.kernel.routing.FilterText;
+import io.mortise.kernel.routing.AddressBuffer;
+import io.mortise.kernel.routing.SubscriptionIndex;
+import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
 /**
- * Counts the messages that are pending for a subscriber by reading the logs from its positions. All
- * calls share one read budget. The methods may block.
+ * Counts the messages that are pending for subscribers by reading the logs from their positions.
+ * Subscribers that are near the end of a log share one pass over it. All calls share one read
+ * budget. The methods may block.
  */
 public final class PendingMessages {
     private static final int MIN_READ_COST_BYTES = 1024;
     private static final int INDEXING_COST_BYTES = 256 * 1024;
 
+    /** The cost of checking a record of a shared pass for one subscriber. */
+    private static final int MATCH_COST_BYTES = 32;
+
+    /** A shared pass reads at most this many records for each subscriber. */
+    private static final int SHARED_RECORDS = 256;
+
+    /** The pending messages of one subscriber. */
+    public abstract static class Query {
+        private final List<AddressFilter> filters;
+        private long count;
+        private boolean exact = true;
+        private long budgetBytes;
+
+        protected Query(List<AddressFilter> filters) {
+            this.filters = filters;
+        }
+
+        /** Returns the position after which messages are pending, or null if none are. */
+        protected abstract @Nullable LogPosition position(PartitionKey partition);
+
+        /** Returns true if a record that matches one of the filters is to be counted. */
+        protected abstract boolean wants(PartitionKey partition, RecordView record);
+
+        public final long count() {
+            return count;
+        }
+
+        /** Returns false if the count stopped early, because of the budget or an unreadable log. */
+        public final boolean isExact() {
+            return exact;
+        }
+    }
+
+    /** A query in one partition. */
+    private record Reader(Query query, LogPosition from) {}
+
     private final DeliveryServices services;
     private final BatchWalk walk = new BatchWalk();
     private long budgetBytes;
-    private int unfinished;
 
     /**
      * Creates a counter.
@@ -49,63 +97,104 @@ public final class PendingMessages {
     }
 
     /**
-     * Returns the number of counts that stopped early because the budget was exhausted or a log was
-     * unreadable.
+     * Counts the visible messages of some topics.
+     *
+     * @param max the count at which the search for a query may stop
      */
-    public int unfinished() {
-        return unfinished;
+    public void count(Collection<? extends Topic> topics, List<Query> queries, long max) {
+        Map<String, Set<Query>> byFirstLevel = new HashMap<>();
+        for (Query query : queries) {
+            query.budgetBytes = budgetBytes / queries.size();
+            for (AddressFilter filter : query.filters) {
+                String level = TopicSelection.firstLevel(filter);
+                byFirstLevel
+                        .computeIfAbsent(
+                                TopicSelection.isWildcard(level) ? "#" : level,
+                                _ -> new LinkedHashSet<>())
+                        .add(query);
+            }
+        }
+        for (Topic topic : topics) {
+            Set<Query> candidates = new LinkedHashSet<>(byFirstLevel.getOrDefault("#", Set.of()));
+            candidates.addAll(
+                    topic.name().equals(TopicNames.CATCH_ALL)
+                            ? queries
+                            : byFirstLevel.getOrDefault(topic.name(), Set.of()));
+            for (int i = 0;
+                    i < topic.partitionCount() && !candidates.isEmpty() && !topic.internal();
+                    i++) {
+                Partition partition = topic.partition(i);
+                if (partition != null && partition.highWatermark() > partition.logStartOffset()) {
+                    count(partition, candidates, max);
+                }
+            }
+        }
     }
 
-    /**
-     * Counts the visible messages after a position that match one of the filters.
-     *
-     * @param wanted returns true for each matching message that is to be counted
-     * @param max the count at which the search may stop
-     */
-    public long count(
-            Partition partition,
-            LogPosition from,
-            List<AddressFilter> filters,
-            Predicate<RecordView> wanted,
-            long max) {
-        if (Math.max(from.offset(), partition.logStartOffset()) >= partition.highWatermark()) {
-            return 0;
-        }
-        Scan scan = new Scan(partition, from, filters, wanted);
-        try {
-            while (scan.count < max && scan.hasMore()) {
-                if (budgetBytes <= 0) {
-                    unfinished++;
-                    break;
-                }
-                scan.step();
+    private void count(Partition partition, Collection<Query> queries, long max) {
+        PartitionKey key = PartitionKey.of(partition);
+        long end = partition.highWatermark();
+        long sharedFrom = end - (long) SHARED_RECORDS * queries.size();
+        List<Reader> sharing = new ArrayList<>();
+        List<Reader> single = new ArrayList<>();
+        for (Query query : queries) {
+            LogPosition from = query.count < max ? query.position(key) : null;
+            if (from != null && from.offset() < end) {
+                boolean shares =
+                        Math.max(from.offset(), partition.logStartOffset()) >= sharedFrom
+                                && !from.inTransaction();
+                (shares ? sharing : single).add(new Reader(query, from));
             }
-        } catch (RefusedException unreadable) {
-            unfinished++;
         }
-        return scan.count;
+        if (!sharing.isEmpty()) {
+            scan(partition, sharing, max);
+        }
+        single.forEach(reader -> scan(partition, List.of(reader), max));
+    }
+
+    private void scan(Partition partition, List<Reader> readers, long max) {
+        boolean finished;
+        try {
+            finished = budgetBytes > 0 && new Scan(partition, readers).run(max);
+        } catch (RefusedException unreadable) {
+            finished = false;
+        }
+        if (!finished) {
+            readers.forEach(reader -> reader.query.exact = false);
+        }
     }
 
     /** One pass over one partition, in commit order. */
     private final class Scan implements BatchWalk.Visitor {
         private final Partition partition;
-        private final List<AddressFilter> filters;
-        private final Predicate<RecordView> wanted;
+        private final PartitionKey key;
+
+        /** The query if the pass is not shared, in which case its own budget applies too. */
+        private final @Nullable Query only;
+
+        private final SubscriptionIndex<Reader, List<Reader>> readers =
+                new SubscriptionIndex<>(found -> found.stream().distinct().toList(), 1);
         private final CommitOrder order;
         private final BlockingCursor cursor;
         private final BatchWalk.Source source;
         private final @Nullable Selection selection;
         private final long end;
-        private long count;
 
-        Scan(
-                Partition partition,
-                LogPosition from,
-                List<AddressFilter> filters,
-                Predicate<RecordView> wanted) {
+        Scan(Partition partition, List<Reader> all) {
             this.partition = partition;
-            this.filters = filters;
-            this.wanted = wanted;
+            this.key = PartitionKey.of(partition);
+            this.only = all.size() == 1 ? all.getFirst().query : null;
+            LogPosition from = all.getFirst().from;
+            Set<AddressFilter> filters = new LinkedHashSet<>();
+            for (Reader reader : all) {
+                from = from.min(reader.from);
+                for (AddressFilter filter : reader.query.filters) {
+                    if (TopicSelection.mayHold(partition.topic(), filter)) {
+                        readers.add(filter.text().getBytes(UTF_8), reader);
+                        filters.add(filter);
+                    }
+                }
+            }
             this.order = new CommitOrder(from);
             this.cursor =
                     new BlockingCursor(
@@ -116,16 +205,31 @@ public final class PendingMessages {
                             LogReader.STEP_BYTES,
                             (_, to) -> order.lose(to));
             this.source = new BatchWalk.Source(partition);
-            this.selection = services.postings().select(partition, filters);
-            this.end = cursor.end();
+            this.selection = services.postings().select(partition, List.copyOf(filters));
+            this.end = filters.isEmpty() ? 0 : cursor.end();
         }
 
-        boolean hasMore() {
+        /** Returns false if the budget was exhausted first. */
+        boolean run(long max) {
+            while (hasMore() && (only == null || only.count < max)) {
+                if (availableBytes() <= 0) {
+                    return false;
+                }
+                step();
+            }
+            return true;
+        }
+
+        private long availableBytes() {
+            return only == null ? budgetBytes : Math.min(budgetBytes, only.budgetBytes);
+        }
+
+        private boolean hasMore() {
             return order.offset() < Math.min(end, cursor.end());
         }
 
-        void step() {
-            int bytes = order.beginRead(LogReader.STEP_BYTES);
+        private void step() {
+            int bytes = order.beginRead((int) Math.min(LogReader.STEP_BYTES, availableBytes()));
             if (selection != null && !order.inTransaction()) {
                 skipUnwanted(selection);
                 if (order.offset() >= end) {
@@ -135,7 +239,11 @@ public final class PendingMessages {
                 bytes = LogReader.stepBytes(next, selection.next(next + 1, end), bytes);
             }
             try (FetchedBatches batches = cursor.read(order.next(), bytes)) {
-                budgetBytes -= Math.max(MIN_READ_COST_BYTES, batches.sizeInBytes());
+                int cost = Math.max(MIN_READ_COST_BYTES, batches.sizeInBytes());
+                budgetBytes -= cost;
+                if (only != null) {
+                    only.budgetBytes -= cost;
+                }
                 long now = services.clock().wallMillis();
                 long stopped;
                 do {
@@ -164,14 +272,16 @@ public final class PendingMessages {
 
         @Override
         public boolean visit(RecordView record) {
-            if (record.offset() >= end) {
+            if (record.offset() >= end || (only == null && budgetBytes <= 0)) {
                 return false;
             }
             order.label(record);
-            String address = record.address().toString();
-            if (filters.stream().anyMatch(filter -> FilterText.matches(filter.text(), address))
-                    && wanted.test(record)) {
-                count++;
+            AddressBuffer address = record.addressBytes();
+            for (Reader reader : readers.match(address.bytes(), address.length())) {
+                budgetBytes -= only == null ? MATCH_COST_BYTES : 0;
+                if (record.visibleAt() >= reader.from.offset() && reader.query.wants(key, record)) {
+                    reader.query.count++;
+                }
             }
             return true;
         }

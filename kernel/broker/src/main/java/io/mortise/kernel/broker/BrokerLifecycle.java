@@ -28,6 +28,7 @@ import io.mortise.kernel.plugin.ConfiguredNames;
 import io.mortise.kernel.plugin.LifecycleLimits;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
+import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.SystemExports;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DedicatedThreads;
@@ -39,6 +40,7 @@ import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.EngineCatalog;
 import io.mortise.kernel.topic.TopicLogs;
+import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -55,7 +57,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -475,8 +479,17 @@ final class BrokerLifecycle implements AutoCloseable {
     }
 
     private BrokerTopics openTopics() {
+        try {
+            options.config().topics().checkDefaultEngine(logs.engines());
+        } catch (RefusedException unusable) {
+            LOG.warn(
+                    "Topics cannot be created with topics.defaults: {}",
+                    unusable.refusal().message());
+        }
         EngineCatalog engines =
-                cluster == null ? logs : () -> member().sharedEngines(logs.engines());
+                cluster == null
+                        ? new LocalEngines(logs, plugins)
+                        : () -> member().sharedEngines(logs.engines());
         var opened =
                 new BrokerTopics(
                         metadata,
@@ -488,6 +501,21 @@ final class BrokerLifecycle implements AutoCloseable {
                         random);
         topics = opened;
         return closings.add(opened, BrokerTopics::close);
+    }
+
+    /** The storage engines of a node that is not a member of a cluster. */
+    private record LocalEngines(TopicLogs logs, PluginHost plugins) implements EngineCatalog {
+        @Override
+        public Map<String, Set<Durability>> engines() {
+            return logs.engines();
+        }
+
+        @Override
+        public boolean isComplete() {
+            return plugins.list().stream()
+                    .filter(plugin -> plugin.kind() == PluginKind.STORAGE)
+                    .allMatch(plugin -> plugin.state() == PluginState.ACTIVE);
+        }
     }
 
     static String version() {

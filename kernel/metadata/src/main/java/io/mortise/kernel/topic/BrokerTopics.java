@@ -358,7 +358,8 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     }
 
     private void created(TopicEntry entry) {
-        BrokerTopic topic = new BrokerTopic(entry, node, policy.defaults(), this::announce);
+        BrokerTopic topic =
+                new BrokerTopic(entry, node, policy.defaultsFor(entry.internal()), this::announce);
         // Open before the topic is visible: opened() covers only the partitions requested so far.
         entry.partitions().stream().filter(node::leads).forEach(it -> open(topic, it));
         byName.computeIfAbsent(entry.tenant(), _ -> new ConcurrentHashMap<>())

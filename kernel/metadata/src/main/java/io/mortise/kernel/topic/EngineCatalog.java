@@ -12,4 +12,9 @@ import java.util.Set;
 public interface EngineCatalog {
     /** Returns the durability levels that each engine supports, by {@code storage.engine} name. */
     Map<String, Set<Durability>> engines();
+
+    /** Returns true if it is known that every installed storage plugin is running. */
+    default boolean isComplete() {
+        return false;
+    }
 }

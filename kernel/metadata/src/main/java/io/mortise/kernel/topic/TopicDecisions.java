@@ -109,7 +109,11 @@ final class TopicDecisions {
         int partitions = spec.partitions() == -1 ? policy.partitions() : spec.partitions();
         TopicPolicy.checkPartitions(partitions);
         TopicConfigs configs =
-                new TopicConfigs(TopicConfigs.checked(spec.configs()), policy.defaults());
+                new TopicConfigs(
+                        TopicConfigs.checked(spec.configs()), policy.defaultsFor(spec.internal()));
+        if (spec.internal()) {
+            configs = InternalTopics.withStorage(configs, engines);
+        }
         String engine = configs.inForce(TopicConfigKey.STORAGE_ENGINE);
         configs.checkEngine(engine, engines.engines());
         configs.checkCompaction();
@@ -170,7 +174,8 @@ final class TopicDecisions {
     Change<TopicId> alterConfig(
             MetadataImage image, TopicId id, Map<String, @Nullable String> changes) {
         TopicEntry topic = known(image, id);
-        TopicConfigs before = new TopicConfigs(topic.configs(), policy.defaults());
+        TopicConfigs before =
+                new TopicConfigs(topic.configs(), policy.defaultsFor(topic.internal()));
         TopicConfigs after = before.with(changes);
         String engineBefore = engine(topic, before);
         String engine = sameChoice(before, after) ? engineBefore : chosen(after);

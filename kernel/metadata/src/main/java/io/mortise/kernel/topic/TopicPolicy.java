@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The section {@code topics} of mortise.yaml.
@@ -65,5 +67,19 @@ public record TopicPolicy(
                             + " is not allowed; allowed: 1 to "
                             + MAX_PARTITIONS);
         }
+    }
+
+    /**
+     * Checks that a topic without configs of its own can be created on these engines.
+     *
+     * @throws RefusedException if the default engine is absent or lacks the default durability
+     */
+    public void checkDefaultEngine(Map<String, Set<Durability>> engines) {
+        var configs = new TopicConfigs(Map.of(), defaults);
+        configs.checkEngine(configs.inForce(TopicConfigKey.STORAGE_ENGINE), engines);
+    }
+
+    Map<String, String> defaultsFor(boolean internal) {
+        return internal ? InternalTopics.inherited(defaults) : defaults;
     }
 }

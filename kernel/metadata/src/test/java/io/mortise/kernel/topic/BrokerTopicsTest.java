@@ -92,6 +92,47 @@ final class BrokerTopicsTest {
     }
 
     @Test
+    void internalTopicsDoNotInheritDefaultsThatLoseState() throws Exception {
+        topics.close();
+        metadata.close();
+        Map<String, String> defaults =
+                Map.of(
+                        "storage.engine", "memory",
+                        "durability", "MEMORY",
+                        "retention.records", "10",
+                        "cleanup.policy", "compact",
+                        "max.message.bytes", "100",
+                        "segment.ms", "5000");
+        open(new TopicPolicy(2, defaults, true, 3));
+
+        Topic state = await(topics.create(new TopicSpec(TENANT, "state", 1, Map.of(), true)));
+        Topic messages = await(topics.create(spec("messages", 1, Map.of())));
+
+        assertThat(state.durability()).isEqualTo(Durability.DISK);
+        assertThat(state.config("storage.engine")).isEqualTo("segment");
+        assertThat(state.config("retention.records")).isEqualTo("-1");
+        assertThat(state.config("cleanup.policy")).isEqualTo("delete");
+        assertThat(state.config("max.message.bytes")).isEqualTo("1048588");
+        assertThat(state.config("segment.ms")).isEqualTo("5000");
+        defaults.forEach((key, value) -> assertThat(messages.config(key)).isEqualTo(value));
+    }
+
+    @Test
+    void internalTopicsAreNotPutInMemoryWhileAnEngineMayBeMissing() {
+        topics.close();
+        var policy =
+                new TopicPolicy(
+                        1, Map.of("storage.engine", "memory", "durability", "MEMORY"), true, 3);
+        EngineCatalog running = () -> Map.of("memory", Set.of(Durability.MEMORY));
+        topics = new BrokerTopics(metadata, policy, running, host, 7, new Random(9));
+
+        refused(
+                topics.create(new TopicSpec(TENANT, "state", 1, Map.of(), true)),
+                Reason.INVALID_CONFIG,
+                "'DISK' is not allowed");
+    }
+
+    @Test
     void idsAreNotDrawnOnTheCallersThread() throws Exception {
         Thread caller = Thread.currentThread();
         List<Thread> drawn = new CopyOnWriteArrayList<>();

@@ -8,18 +8,21 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
 import io.mortise.kernel.runtime.CarrierWatchdog;
 import io.mortise.kernel.runtime.GcWatchdog;
 import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +30,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
@@ -46,6 +50,8 @@ public final class Main {
     private static final List<String> WORDS =
             List.of("start", "train", "check", "verify", "restore");
     private static final List<String> OPTIONS = List.of("--conf", "--data", "--plugins");
+    private static final Set<PluginKind> LISTENING_KINDS =
+            Set.of(PluginKind.PROTOCOL, PluginKind.ADMIN);
 
     /**
      * A virtual thread that waits during class initialization keeps its carrier thread. With one
@@ -104,7 +110,27 @@ public final class Main {
             return failed(1, String.valueOf(wrong.getMessage()));
         } catch (IOException | InterruptedException unable) {
             return failed(1, PlainFailure.text(unable));
+        } catch (RuntimeException | Error unexpected) {
+            // If this escaped, the threads of libraries could keep the process alive.
+            return failed(1, describe(unexpected));
         }
+    }
+
+    /** Returns the message of a failure, and logs its stack trace if it may be a bug. */
+    private static String describe(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (cause != null
+                && (failure instanceof CompletionException
+                        || failure instanceof UncheckedIOException)) {
+            return describe(cause);
+        }
+        if (failure instanceof RefusedException refused) {
+            return refused.refusal().message();
+        }
+        if (!(failure instanceof IOException)) {
+            LoggerFactory.getLogger(Main.class).error("Unexpected failure", failure);
+        }
+        return PlainFailure.text(failure);
     }
 
     /** Returns the launcher arguments that print the help of a command. */
@@ -214,22 +240,52 @@ public final class Main {
         }
         EmbeddedBroker broker = builder.start();
         if (conf(directories).config().cluster() == null) {
+            requireListener(broker);
             logReadiness(broker);
         }
         untilEnded(broker);
         return 0;
     }
 
+    /**
+     * Stops a broker whose plugins have failed to open any port. If a failed plugin was installed
+     * by an operator, the broker keeps running, because only a running broker can replace it.
+     */
+    private static void requireListener(EmbeddedBroker broker) {
+        List<PluginStatus> failed = failedPlugins(broker);
+        List<PluginStatus> listening =
+                failed.stream().filter(plugin -> LISTENING_KINDS.contains(plugin.kind())).toList();
+        if (broker.endpoints().isEmpty()
+                && !listening.isEmpty()
+                && failed.stream().allMatch(PluginStatus::shipped)) {
+            broker.close();
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "no listener could be opened: " + listening.getFirst().reason());
+        }
+    }
+
+    private static List<PluginStatus> failedPlugins(EmbeddedBroker broker) {
+        return broker.plugins().list().stream()
+                .filter(plugin -> plugin.state() == PluginState.FAILED)
+                .toList();
+    }
+
     private static void logReadiness(EmbeddedBroker broker) {
         Logger log = LoggerFactory.getLogger(Main.class);
         long millis = ManagementFactory.getRuntimeMXBean().getUptime();
         String failed =
-                broker.plugins().list().stream()
-                        .filter(plugin -> plugin.state() == PluginState.FAILED)
+                failedPlugins(broker).stream()
                         .map(PluginStatus::id)
                         .collect(Collectors.joining(", "));
-        if (failed.isEmpty()) {
+        List<String> waitingFor = broker.administration().health().waitingFor();
+        if (failed.isEmpty() && waitingFor.isEmpty()) {
             log.info("Mortise is ready after {} ms", millis);
+        } else if (failed.isEmpty()) {
+            log.warn(
+                    "Mortise runs after {} ms, but is not ready: {}",
+                    millis,
+                    String.join("; ", waitingFor));
         } else {
             log.warn(
                     "Mortise runs after {} ms, but is not ready: see above why these plugins did"
@@ -257,11 +313,7 @@ public final class Main {
                         },
                         "mortise-stop");
         Runtime.getRuntime().addShutdownHook(stopping);
-        try {
-            broker.terminated().toCompletableFuture().join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof RefusedException refused ? refused : failed;
-        }
+        broker.terminated().toCompletableFuture().join();
         ended.await();
     }
 

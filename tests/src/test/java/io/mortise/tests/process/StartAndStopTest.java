@@ -90,6 +90,41 @@ class StartAndStopTest {
     }
 
     @Test
+    void exitsIfTheBundleCacheIsUnusable(@TempDir Path directory) throws Exception {
+        try (BrokerProcess broker = new BrokerProcess(directory)) {
+            // Unlike missing permissions, a link into nothing also stops root.
+            Path cache = Files.createDirectories(broker.data()).resolve("bundle-cache");
+            Files.createSymbolicLink(cache, directory.resolve("unmounted/cache"));
+
+            assertExitsWithError(
+                    broker, "the plugin framework cannot start with its cache " + cache);
+        }
+    }
+
+    @Test
+    void exitsIfNoListenerCanBeOpened(@TempDir Path directory) throws Exception {
+        try (BrokerProcess broker = new BrokerProcess(directory);
+                var _ = new ServerSocket(broker.mqttPort(), 1, InetAddress.getLoopbackAddress())) {
+            Path file = directory.resolve("conf/mortise.yaml");
+            String onlyMqtt =
+                    Files.readString(file)
+                            .replaceAll(
+                                    "port: (?!" + broker.mqttPort() + "\\b)\\d+", "enabled: false");
+            Files.writeString(file, onlyMqtt);
+
+            assertExitsWithError(broker, "no listener could be opened: plugin 'protocol-mqtt'");
+        }
+    }
+
+    private static void assertExitsWithError(BrokerProcess broker, String message)
+            throws Exception {
+        Process process = broker.launch();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as(broker.log()).isTrue();
+        assertThat(process.exitValue()).isEqualTo(1);
+        assertThat(broker.log()).contains("mortise: " + message);
+    }
+
+    @Test
     void ctrlCKeepsWhatWasAcknowledged(@TempDir Path directory) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             broker.start();

@@ -145,7 +145,7 @@ final class BrokerLifecycle implements AutoCloseable {
             this.metadata = openMetadata();
             this.environment = new PluginEnvironment(clock, scheduler, random, metrics, metadata);
             this.listeners = closings.add(openListeners(), Listeners::close);
-            this.plugins = closings.add(openPlugins(), PluginHost::close);
+            this.plugins = openPlugins();
             ConfiguredNames.check(options.config(), plugins.descriptors()).forEach(LOG::warn);
             requireStorage();
             this.readiness = new Readiness(plugins);
@@ -387,6 +387,7 @@ final class BrokerLifecycle implements AutoCloseable {
                         options.importsDefinitions()
                                 ? LifecycleLimits.DEFAULT.withTimeForRecovery()
                                 : LifecycleLimits.DEFAULT);
+        closings.push(host);
         if (options.bundles() == null) {
             host.addClassPath(BrokerLifecycle.class.getClassLoader(), options.classPathPlugins());
         }

@@ -65,6 +65,14 @@ class InstalledPluginsTest {
     }
 
     @Test
+    void aShippedBundleThatTheFrameworkRejectsIsFailed() throws Exception {
+        ship(EchoBundles.echo("echo", "1.0.0").header("Bundle-ManifestVersion", "9").bytes());
+        restart();
+        assertThat(shown()).containsExactly("echo 1.0.0 FAILED");
+        assertThat(broker.host.status("echo").reason()).contains("cannot be installed");
+    }
+
+    @Test
     void aSnapshotOfTheMetadataKeepsThem() throws Exception {
         broker.install(EchoBundles.echo("echo", "1.0.0"));
         broker.host.stop("echo");

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Stands in for an installed plugin whose bundle is missing, modified or no longer trusted.
- * Starting it fails with that reason.
+ * Stands in for a plugin whose bundle is missing, modified, no longer trusted or rejected by the
+ * framework. Starting it fails with that reason.
  */
-record AbsentUnit(PluginDescriptor descriptor, String fault) implements PluginUnit {
+record AbsentUnit(PluginDescriptor descriptor, Origin origin, String fault) implements PluginUnit {
     static AbsentUnit of(PluginEntry entry, String fault) {
         PluginKind kind = PluginKind.valueOf(entry.kind().toUpperCase(Locale.ROOT));
         var descriptor =
@@ -33,6 +33,7 @@ record AbsentUnit(PluginDescriptor descriptor, String fault) implements PluginUn
                         Set.of());
         return new AbsentUnit(
                 descriptor,
+                Origin.UNKNOWN,
                 descriptor.title()
                         + " cannot run: "
                         + fault
@@ -42,11 +43,6 @@ record AbsentUnit(PluginDescriptor descriptor, String fault) implements PluginUn
     @Override
     public String file() {
         return "absent";
-    }
-
-    @Override
-    public Origin origin() {
-        return Origin.UNKNOWN;
     }
 
     @Override

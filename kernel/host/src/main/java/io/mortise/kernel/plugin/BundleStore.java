@@ -361,7 +361,8 @@ public final class BundleStore implements AutoCloseable {
             try {
                 units.add(space.install(bundle));
             } catch (RefusedException refused) {
-                LOG.error("{}", refused.refusal().message());
+                String fault = refused.refusal().message();
+                units.add(new AbsentUnit(bundle.contents().descriptor(), bundle.origin(), fault));
             }
         }
         space.retain(locations);

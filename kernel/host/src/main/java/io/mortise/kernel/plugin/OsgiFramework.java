@@ -3,6 +3,7 @@
 package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
@@ -17,10 +18,12 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -70,10 +73,14 @@ final class OsgiFramework implements AutoCloseable {
      * change, and shipped bundles are unchanged as long as the {@link #cacheOf} fingerprint is.
      *
      * @throws RefusedException if the framework rejects the bundle
+     * @throws IOException if the framework cannot start
      */
     synchronized BundleUnit install(BundleStore.VerifiedBundle judged) throws IOException {
         BundleFile file = judged.file();
         BundleContents contents = judged.contents();
+        if (framework == null) {
+            framework = boot();
+        }
         Bundle bundle = framework().getBundleContext().getBundle(file.location());
         try {
             if (bundle == null) {
@@ -82,9 +89,7 @@ final class OsgiFramework implements AutoCloseable {
         } catch (BundleException refused) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
-                    contents.descriptor().title()
-                            + " cannot be installed: "
-                            + refused.getMessage());
+                    contents.descriptor().title() + " cannot be installed: " + describe(refused));
         }
         return new BundleUnit(this, bundle, judged, inspection);
     }
@@ -158,13 +163,10 @@ final class OsgiFramework implements AutoCloseable {
     }
 
     private synchronized Framework framework() {
-        if (framework == null) {
-            framework = boot();
-        }
-        return framework;
+        return Objects.requireNonNull(framework, "the plugin framework is not running");
     }
 
-    private Framework boot() {
+    private Framework boot() throws IOException {
         Path cache = data.root().resolve("bundle-cache");
         Map<String, String> settings = new HashMap<>();
         settings.put(Constants.FRAMEWORK_STORAGE, cache.toString());
@@ -186,12 +188,22 @@ final class OsgiFramework implements AutoCloseable {
             booted.start();
             return booted;
         } catch (BundleException | IOException failed) {
-            throw new IllegalStateException(
-                    "the plugin framework cannot start with its cache "
-                            + cache
-                            + "; the cache can be deleted safely while the broker is down",
+            throw new IOException(
+                    "the plugin framework cannot start with its cache %s: %s. Make the data directory writable for the broker's user; the cache can be deleted safely while the broker is down"
+                            .formatted(cache, describe(failed)),
                     failed);
         }
+    }
+
+    /** Describes the innermost cause, since Felix's own messages do not say what went wrong. */
+    private static String describe(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (cause != null) {
+            return describe(cause);
+        }
+        return failure instanceof FileSystemException || failure.getMessage() == null
+                ? PlainFailure.text(failure)
+                : failure.getMessage();
     }
 
     private String closedMark() {

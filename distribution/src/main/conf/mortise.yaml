@@ -4,6 +4,7 @@
 # Configuration of a Mortise broker. The lines that begin with '#' and a key show the defaults.
 # An unknown key is refused at start, with its line and the nearest key that there is. Durations and sizes are numbers in
 # the unit that the key ends with, or have their own: 30s, 12h, 7d; 64kB, 16MB, 2GB (of 1024).
+# Relative paths start in the folder that holds conf/; docs/administration/configuration.md lists the exceptions.
 # Environment variables win over this file: MORTISE_LISTENERS__MQTT__PORT is the port of listeners.mqtt.
 
 # Where the broker keeps everything is told to the launcher: --data or MORTISE_DATA; the default is data/ beside conf/.

@@ -191,6 +191,16 @@ public final class Main {
         return Path.of(System.getProperty("mortise.home", "."));
     }
 
+    /**
+     * Returns the base of relative paths: the folder that holds {@code conf/}, so that they stay
+     * the same when another release is started with that configuration.
+     */
+    private static Path base(ConfigDirectory conf) {
+        Path directory = conf.path().toAbsolutePath().normalize();
+        boolean explicit = !conf.environment().getOrDefault("MORTISE_HOME", "").isEmpty();
+        return explicit || !directory.endsWith("conf") ? home() : directory.resolve("..");
+    }
+
     private static Path data(Map<String, Path> directories) {
         return directories.getOrDefault("--data", home().resolve("data"));
     }
@@ -205,7 +215,8 @@ public final class Main {
         ConfigDirectory conf = conf(directories);
         return EmbeddedBroker.builder(data(directories))
                 .config(conf)
-                .home(home())
+                .home(base(conf))
+                .installation(home())
                 .keys(conf.path().resolve("keys"))
                 .bundles(directories.getOrDefault("--plugins", home().resolve("plugins")));
     }

@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
@@ -73,6 +74,11 @@ public final class DiskFileLayer implements FileLayer {
             throw new IOException(directory + " does not exist or is not a directory");
         }
         return new DiskFileLayer(directory, new FileAttribute<?>[0]);
+    }
+
+    /** Returns true if there is a file, a directory or a link, even a broken one, at the path. */
+    public static boolean isPresent(Path path) {
+        return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Returns a layer over a subdirectory, which is created if it is missing. */

@@ -39,7 +39,7 @@ import java.util.function.Predicate;
  * The options with which a broker is started.
  *
  * @param data the data directory
- * @param home the base of relative paths in the configuration
+ * @param paths resolves the relative paths in the configuration
  * @param keys the directory of the public keys whose plugins are trusted; need not exist
  * @param conf the directory from which the configuration was read and can be read again, or null
  * @param users the users to import at start, or null
@@ -53,7 +53,7 @@ import java.util.function.Predicate;
  */
 record BrokerOptions(
         Path data,
-        Path home,
+        RelativePaths paths,
         Path keys,
         BrokerConfig config,
         @Nullable ConfigDirectory conf,
@@ -120,7 +120,7 @@ record BrokerOptions(
     }
 
     private Path confDirectory() {
-        return conf == null ? home.resolve("conf") : conf.path();
+        return conf == null ? paths.home().resolve("conf") : conf.path();
     }
 
     /** Returns true if the start imports RabbitMQ's definitions. */
@@ -158,9 +158,7 @@ record BrokerOptions(
 
     /** Returns the absolute paths of {@code logs.directories}. */
     List<Path> logDirectories() {
-        return config.logs().directories().stream()
-                .map(it -> home.resolve(it).toAbsolutePath().normalize())
-                .toList();
+        return config.logs().directories().stream().map(paths::resolve).toList();
     }
 
     /** Returns the resolver for the secrets that connector settings may refer to. */
@@ -170,7 +168,7 @@ record BrokerOptions(
         List<Path> directories =
                 configured.isEmpty()
                         ? List.of(confDirectory().resolve("secrets"))
-                        : configured.stream().map(home::resolve).toList();
+                        : configured.stream().map(paths::resolve).toList();
         return new SecretReferences(
                 new ConfinedFiles(
                         directories.stream().map(it -> it.toAbsolutePath().normalize()).toList()),

@@ -145,7 +145,7 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
                 tls == null
                         ? null
                         : new ListenerSettings.Tls(
-                                new TlsFiles(options.home(), listener.name(), tls),
+                                new TlsFiles(options.paths(), listener.name(), tls),
                                 tls.requireClientCertificate()),
                 listener.maxConnections(),
                 advertised == null ? null : advertised.host(),

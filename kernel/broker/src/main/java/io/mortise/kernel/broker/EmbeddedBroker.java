@@ -164,6 +164,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         private final Path data;
         private final Map<String, Integer> ports = new HashMap<>();
         private Path home;
+        private @Nullable Path installation;
         private @Nullable Path keys;
         private @Nullable BrokerConfig config;
         private @Nullable ConfigDirectory conf;
@@ -209,6 +210,15 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public Builder home(Path directory) {
             home = directory.toAbsolutePath().normalize();
+            return this;
+        }
+
+        /**
+         * Sets the directory of an unpacked distribution. A relative path in the configuration that
+         * exists there is not looked up in the {@linkplain #home home directory}.
+         */
+        public Builder installation(Path directory) {
+            installation = directory.toAbsolutePath().normalize();
             return this;
         }
 
@@ -339,7 +349,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             try {
                 return new BrokerOptions(
                         data,
-                        home,
+                        new RelativePaths(home, installation),
                         keys == null ? home.resolve("conf/keys") : keys,
                         config == null ? BrokerConfig.defaults() : config,
                         conf,

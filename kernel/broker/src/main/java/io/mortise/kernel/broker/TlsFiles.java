@@ -11,17 +11,16 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /** Reads a listener's PEM files on every call. Instances with the same TLS settings are equal. */
 final class TlsFiles implements Supplier<Pem> {
-    private final Path home;
+    private final RelativePaths paths;
     private final String listener;
     private final ListenerConfig.Tls tls;
 
-    TlsFiles(Path home, String listener, ListenerConfig.Tls tls) {
-        this.home = home;
+    TlsFiles(RelativePaths paths, String listener, ListenerConfig.Tls tls) {
+        this.paths = paths;
         this.listener = listener;
         this.tls = tls;
     }
@@ -37,8 +36,7 @@ final class TlsFiles implements Supplier<Pem> {
 
     private String text(String path, String what) {
         try {
-            return new String(
-                    WholeFile.read(home.resolve(path).toAbsolutePath().normalize()), ISO_8859_1);
+            return new String(WholeFile.read(paths.resolve(path)), ISO_8859_1);
         } catch (IOException unreadable) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,

@@ -10,7 +10,9 @@ import io.mortise.kernel.runtime.Heap;
 import io.mortise.kernel.runtime.SystemClock;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -18,7 +20,7 @@ class BrokerOptionsTest {
     private static PartitionOptions partitions(String yaml) throws Exception {
         return new BrokerOptions(
                         Path.of("data"),
-                        Path.of("home"),
+                        new RelativePaths(Path.of("home"), null),
                         Path.of("home/conf/keys"),
                         BrokerConfigReader.read("mortise.yaml", yaml),
                         null,
@@ -55,5 +57,15 @@ class BrokerOptionsTest {
                                 .withSnapshotBytes(2L << 20)
                                 .withIntervals(3_600_000L, 5_000_000_000L, 7_000_000_000L)
                                 .withCompactionMapBytes(3L << 20));
+    }
+
+    @Test
+    void aRelativePathThatExistsInTheInstallationStaysThere(@TempDir Path folder) throws Exception {
+        var paths = new RelativePaths(folder.resolve("old"), folder.resolve("new"));
+        assertThat(paths.resolve("disk2")).isEqualTo(folder.resolve("old/disk2"));
+
+        Files.createDirectories(folder.resolve("old/disk2"));
+        Files.createDirectories(folder.resolve("new/disk2"));
+        assertThat(paths.resolve("disk2")).isEqualTo(folder.resolve("new/disk2"));
     }
 }

@@ -12,6 +12,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.directory.Directories;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.admin.Administration.Request;
 
@@ -123,6 +124,31 @@ class LogDirectoriesTest {
             assertThat(read(broker, "b")).startsWith("1").endsWith("3");
             assertThat(read(broker, "d")).containsExactly("1", "3");
             assertThat(read(broker, "c")).containsExactly("1", "2");
+        }
+    }
+
+    @Test
+    void aRelativeDirectoryIsNotCreatedAgainBelowAnotherBase() throws Exception {
+        try (var broker = start();
+                var admin = Admin.create(config(broker))) {
+            create(admin);
+        }
+        Path home = Files.createDirectory(folder.resolve("newer"));
+        try (var log = new LogLines(Directories.class.getName());
+                var broker =
+                        builder(data())
+                                .home(home)
+                                .config("logs: {directories: [second]}")
+                                .start()) {
+            log.await("its relative path referred to " + second() + " before");
+            log.await("Partitions are out of service: the log directory " + second());
+            assertThat(home).isEmptyDirectory();
+
+            Files.move(second(), home.resolve("second"));
+            awaitOffline(broker, false);
+            try (var producer = producer(broker)) {
+                awaitSent(producer, "b", "1");
+            }
         }
     }
 

@@ -153,7 +153,7 @@ record BrokerOptions(
      * @throws RefusedException if one directory is inside another
      */
     LogDisks logDisks(DiskFileLayer files) {
-        return new LogDisks(files, logDirectories(), aroundLogs);
+        return new LogDisks(files, logDirectories(), config.logs().directories(), aroundLogs);
     }
 
     /** Returns the absolute paths of {@code logs.directories}. */

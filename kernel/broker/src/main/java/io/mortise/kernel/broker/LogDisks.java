@@ -19,18 +19,25 @@ import java.util.function.BiFunction;
 final class LogDisks {
     private final DiskFileLayer data;
     private final List<Path> others;
+    private final List<String> configured;
     private final BiFunction<Path, FileLayer, FileLayer> around;
 
     /**
      * Creates the mapping.
      *
      * @param others the absolute paths of {@code logs.directories}
+     * @param configured the same paths as they are written in that setting
      * @param around wraps the file layer of each directory
      * @throws RefusedException if one directory is inside another
      */
-    LogDisks(DiskFileLayer data, List<Path> others, BiFunction<Path, FileLayer, FileLayer> around) {
+    LogDisks(
+            DiskFileLayer data,
+            List<Path> others,
+            List<String> configured,
+            BiFunction<Path, FileLayer, FileLayer> around) {
         this.data = data;
         this.others = List.copyOf(others);
+        this.configured = List.copyOf(configured);
         this.around = around;
         refuseNested(data.root(), others);
     }
@@ -79,7 +86,9 @@ final class LogDisks {
                                     create
                                             ? new DiskFileLayer(path)
                                             : DiskFileLayer.existing(path));
-            all.add(LogDirectory.other(all.size() + 1, path.toString(), source));
+            all.add(
+                    LogDirectory.other(
+                            all.size() + 1, path.toString(), configured.get(all.size()), source));
         }
         return all;
     }

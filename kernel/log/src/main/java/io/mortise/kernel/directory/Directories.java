@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -53,6 +55,10 @@ public final class Directories implements AutoCloseable {
     private final @Nullable KnownDirectories known;
     private final @Nullable DirectoryMounts mounts;
     private final List<Registration> gauges = new ArrayList<>();
+
+    /** The ids of directories whose absence from the configuration has been logged. */
+    private final Set<String> reportedIds = ConcurrentHashMap.newKeySet();
+
     private @Nullable Scheduler scheduler;
     private @Nullable Listener keeper;
     private long delayNanos;
@@ -208,7 +214,10 @@ public final class Directories implements AutoCloseable {
         return true;
     }
 
-    /** Returns the reason why the directory with the given id cannot be read or written. */
+    /**
+     * Returns the reason why the directory with the given id cannot be read or written. Logs it
+     * once if the directory is no longer configured.
+     */
     public Refusal unavailableReason(String id) {
         LogDirectory met = find(id);
         if (met != null) {
@@ -224,12 +233,16 @@ public final class Directories implements AutoCloseable {
                 return offline;
             }
         }
-        return unavailable(
+        String message =
                 "the log directory "
                         + (path == null ? "" : path + " ")
                         + "with id "
                         + id
-                        + " is not among logs.directories; add it to that setting again");
+                        + " is not among logs.directories; add it to that setting again";
+        if (reportedIds.add(id)) {
+            LOG.error("Partitions are out of service: {}", message);
+        }
+        return unavailable(message);
     }
 
     private static Refusal unavailable(String message) {

@@ -11,6 +11,8 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
@@ -84,9 +86,17 @@ final class DirectoryMounts {
         }
         String name = directory.name();
         boolean wasHere = known.idAt(name) != null;
-        FileLayer files = Objects.requireNonNull(directory.source()).open(!wasHere);
+        String formerPath = wasHere ? null : formerPath(directory);
+        FileLayer files;
+        try {
+            files = Objects.requireNonNull(directory.source()).open(!wasHere && formerPath == null);
+        } catch (IOException missing) {
+            refuseDisplaced(name, formerPath);
+            throw missing;
+        }
         String id = identity.read(files, name);
         if (id == null) {
+            refuseDisplaced(name, formerPath);
             refuseLost(name, wasHere, files);
         }
         Registration lock = lock(files, name);
@@ -108,6 +118,27 @@ final class DirectoryMounts {
     private String readOrCreateId(FileLayer files, String name) throws IOException {
         String id = identity.read(files, name);
         return id == null ? identity.create(files, random) : id;
+    }
+
+    /**
+     * Returns where a directory with a relative path was while that path had another base, or null
+     * if it is new.
+     */
+    private @Nullable String formerPath(LogDirectory directory) {
+        return known.paths().stream()
+                .filter(directory::couldResolveTo)
+                .filter(path -> all.stream().noneMatch(it -> it.name().equals(path)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static void refuseDisplaced(String name, @Nullable String formerPath) {
+        if (formerPath != null) {
+            throw new RefusedException(
+                    Reason.STORAGE_FAILED,
+                    "its relative path referred to %s before, and %s is not that directory. Move the directory there, or write an absolute path in logs.directories"
+                            .formatted(formerPath, name));
+        }
     }
 
     private static void refuseLost(String name, boolean wasHere, FileLayer files)

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -73,6 +74,11 @@ final class KnownDirectories {
             last = entry.getValue().equals(path) ? entry.getKey() : last;
         }
         return last;
+    }
+
+    /** Returns the last known path of every directory. */
+    List<String> paths() {
+        return List.copyOf(pathsById.values());
     }
 
     /** Returns the last known path of a directory, or null if the id is unknown. */

@@ -10,6 +10,7 @@ import io.mortise.spi.runtime.FileLayer;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -35,6 +36,7 @@ public final class LogDirectory {
     private final int number;
     private final String name;
     private final String path;
+    private final String configured;
     private final @Nullable Source source;
     private volatile @Nullable String id;
     private volatile @Nullable FileLayer files;
@@ -45,7 +47,9 @@ public final class LogDirectory {
     final AtomicBoolean probing = new AtomicBoolean();
     int failures;
 
-    private LogDirectory(int number, String name, String path, @Nullable Source source) {
+    private LogDirectory(
+            int number, String name, String path, String configured, @Nullable Source source) {
+        this.configured = configured;
         this.path = path;
         this.number = number;
         this.name = name;
@@ -63,7 +67,7 @@ public final class LogDirectory {
 
     /** Creates the data directory's entry with a path that differs from its name. */
     public static LogDirectory primary(String name, String path, @Nullable FileLayer files) {
-        var primary = new LogDirectory(0, name, path, null);
+        var primary = new LogDirectory(0, name, path, path, null);
         primary.id = PRIMARY;
         primary.files = files;
         return primary;
@@ -74,9 +78,19 @@ public final class LogDirectory {
      *
      * @param number the position in that setting, starting at 1
      * @param name the path of the directory, as shown to operators
+     * @param configured the path as written in that setting, which may be relative
      */
-    public static LogDirectory other(int number, String name, Source source) {
-        return new LogDirectory(number, name, name, source);
+    public static LogDirectory other(int number, String name, String configured, Source source) {
+        return new LogDirectory(number, name, name, configured, source);
+    }
+
+    /** Returns true if the configured path is relative and could also resolve to {@code other}. */
+    boolean couldResolveTo(String other) {
+        Path written = Path.of(configured).normalize();
+        while (written.startsWith("..") && written.getNameCount() > 1) {
+            written = written.subpath(1, written.getNameCount());
+        }
+        return !written.isAbsolute() && Path.of(other).endsWith(written);
     }
 
     /** Returns the position in {@code logs.directories} from 1, or 0 for the data directory. */

@@ -104,7 +104,7 @@ final class TwoDisks implements LeadershipListener, AutoCloseable {
         scheduler = new FakeScheduler(clock);
         List<LogDirectory> others = new ArrayList<>();
         for (String path : configured) {
-            others.add(LogDirectory.other(others.size() + 1, path, create -> mounted(path)));
+            others.add(LogDirectory.other(others.size() + 1, path, path, create -> mounted(path)));
         }
         Directories directories =
                 Directories.open(

@@ -25,6 +25,9 @@ interface Plugin {
   signer: string | null;
   reason: string | null;
   note: string | null;
+  pinned: boolean;
+  availableVersion: string | null;
+  replacedVersion: string | null;
 }
 
 interface Plan {
@@ -76,6 +79,11 @@ async function bundleOf(files: File[]): Promise<Bundle> {
   return { jar, query: { file: jar.name, signature } };
 }
 
+function versionNote({ availableVersion, replacedVersion }: Plugin): string | null {
+  if (availableVersion) return `The newer version ${availableVersion} is available.`;
+  return replacedVersion && `Replaces the installed version ${replacedVersion}.`;
+}
+
 export function Plugins() {
   const administrator = actsAs("administrator");
   return (
@@ -97,10 +105,11 @@ export function Plugins() {
                         <b>
                           <Text value={it.id} />
                         </b>{" "}
+                        {it.pinned && <Badge>pinned</Badge>}
                         {it.capabilities.map((name) => (
                           <Badge>{name}</Badge>
                         ))}
-                        {[it.reason, it.note].map(
+                        {[it.reason, it.note, versionNote(it)].map(
                           (text) =>
                             text && (
                               <small>
@@ -330,6 +339,11 @@ function Actions({ plugin }: { plugin: Plugin }) {
   const toggle = plugin.state === "ACTIVE" ? "Stop" : "Start";
   return (
     <div class="actions">
+      {plugin.availableVersion && (
+        <button aria-label={`Upgrade ${visible(id)}`} onClick={() => attempt(() => review({ query: { id } }))}>
+          Upgrade
+        </button>
+      )}
       <button aria-label={`${toggle} ${visible(id)}`} onClick={toggle === "Stop" ? stop : start}>
         {toggle}
       </button>

@@ -10,6 +10,8 @@ import picocli.CommandLine.Parameters;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The {@code plugin} commands, which manage the plugins of a running broker. */
 @Command(
@@ -56,23 +58,36 @@ final class PluginCommands {
         void run(ControlClient broker) {
             var table = new Table("ID", "KIND", "VERSION", "STATE", "SIGNED BY", "NOTE");
             for (JsonNode plugin : broker.get("/plugins").path("plugins")) {
-                String reason = text(plugin, "reason");
                 table.row(
                         text(plugin, "id"),
                         text(plugin, "kind"),
                         text(plugin, "version"),
                         text(plugin, "state"),
                         plugin.path("shipped").asBoolean() ? "(shipped)" : text(plugin, "signer"),
-                        reason.isEmpty() ? text(plugin, "note") : reason);
+                        notes(plugin));
             }
             table.print(out());
+        }
+
+        private static String notes(JsonNode plugin) {
+            String reason = text(plugin, "reason");
+            String available = text(plugin, "availableVersion");
+            String replaced = text(plugin, "replacedVersion");
+            return Stream.of(
+                            reason.isEmpty() ? text(plugin, "note") : reason,
+                            plugin.path("pinned").asBoolean() ? "pinned" : "",
+                            available.isEmpty() ? "" : "the newer " + available + " is available",
+                            replaced.isEmpty() ? "" : "replaces the installed " + replaced)
+                    .filter(note -> !note.isEmpty())
+                    .collect(Collectors.joining("; "));
         }
     }
 
     /** The help text of a bundle argument: the id of a shipped plugin, or otherwise a file. */
     private static final String BUNDLE =
             "A jar, whose signature is taken from FILE.sig if there is one; or the id of a plugin"
-                    + " that came with the broker, such as connector-mongodb.";
+                + " that came with the broker, such as connector-mongodb. A jar is pinned; a plugin"
+                + " that is named by its id follows upgrades of the broker.";
 
     /** Uploads a jar, or sends the id of a plugin that is shipped with the broker. */
     private static JsonNode bring(ControlClient broker, String query, String bundle) {

@@ -4,27 +4,35 @@ package io.mortise.tests.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
+import io.mortise.tests.process.KafkaRead;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.DriverManager;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
 
 /** Connectors that came with the broker and run where somebody uses them. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
@@ -81,6 +89,71 @@ class OfferedConnectorTest {
             assertThat(mortise("plugin", "uninstall", PLUGIN, "--force"))
                     .isEqualTo(installed + "uninstalled\n");
             assertThat(broker.plugins().offered()).contains(PLUGIN);
+        }
+    }
+
+    @Test
+    void followsAnUpgradeOfTheBrokerWithItsPositions(@TempDir Path home) throws Exception {
+        String version = System.getProperty("mortise.version");
+        Path plugins = Files.createDirectory(home.resolve("plugins"));
+        for (String id : List.of("storage-segment", "protocol-kafka")) {
+            String name = "mortise-" + id + "-" + version + ".jar";
+            Files.copy(Shipped.home().resolve("plugins").resolve(name), plugins.resolve(name));
+        }
+        Path current =
+                Shipped.home().resolve("connectors/mortise-connector-file-" + version + ".jar");
+        Path optional =
+                Files.createDirectory(home.resolve("connectors")).resolve(current.getFileName());
+        copyAsVersion(current, optional, version, "0.4.0");
+        Path file = Files.createDirectories(data.resolve("connector-file")).resolve("lines.log");
+        Files.writeString(file, "1\n2\n");
+        try (var broker = EmbeddedBroker.builder(data).bundles(plugins).start()) {
+            mortise("topic", "create", "lines", "--partitions", "1");
+            create("reader", "connector-file", "type=source", "path=lines.log", "topic=lines");
+            awaitLines(broker, "1", "2");
+        }
+
+        Path older = Files.move(optional, home.resolve("older.jar"));
+        Files.copy(current, optional);
+        Files.writeString(file, "3\n", StandardOpenOption.APPEND);
+        var upgraded = EmbeddedBroker.builder(data).bundles(plugins);
+        try (var broker = upgraded.config("security: {requireSignedPlugins: true}").start()) {
+            assertThat(mortise("plugin", "list"))
+                    .containsPattern(version + " +ACTIVE +.shipped. +replaces the installed 0.4.0");
+            awaitLines(broker, "1", "2", "3");
+            assertThat(mortise("plugin", "upgrade", older.toString())).contains("is not signed");
+        }
+        try (var _ = upgraded.config("").start()) {
+            mortise("plugin", "upgrade", older.toString());
+            assertThat(mortise("plugin", "list"))
+                    .containsPattern(
+                            "0.4.0 +ACTIVE +pinned; the newer " + version + " is available");
+        }
+    }
+
+    private void awaitLines(EmbeddedBroker broker, String... lines) throws Exception {
+        String bootstrap = "127.0.0.1:" + broker.port("kafka");
+        ConnectorBroker.await(
+                () ->
+                        KafkaRead.all(bootstrap, "lines").stream()
+                                .map(record -> record.value())
+                                .toList()
+                                .equals(List.of(lines)),
+                () -> mortise("connector", "list"));
+    }
+
+    private static void copyAsVersion(Path jar, Path copy, String version, String other)
+            throws IOException {
+        try (var in = new ZipInputStream(Files.newInputStream(jar));
+                var out = new ZipOutputStream(Files.newOutputStream(copy))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                byte[] bytes = in.readAllBytes();
+                if (entry.getName().equals("META-INF/mortise/plugin.json")) {
+                    bytes = new String(bytes, UTF_8).replace(version, other).getBytes(UTF_8);
+                }
+                out.putNextEntry(new ZipEntry(entry.getName()));
+                out.write(bytes);
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import io.mortise.kernel.plugin.PluginDescriptor;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginPlan;
 import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.kernel.plugin.PluginVersions;
 import io.mortise.kernel.plugin.StreamingJson;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Reason;
@@ -255,6 +256,10 @@ public final class PluginRequests implements AdminResource {
         row.put("signer", status.signer());
         row.put("reason", status.reason());
         row.put("note", status.note());
+        PluginVersions versions = host.versions(status);
+        row.put("pinned", versions.pinned());
+        row.put("availableVersion", versions.available());
+        row.put("replacedVersion", versions.replaced());
         return row;
     }
 

@@ -2216,7 +2216,7 @@ components:
         guarantee: {type: string, enum: [EXACTLY_ONCE, AT_LEAST_ONCE, AT_MOST_ONCE]}
     Plugin:
       type: object
-      required: [id, kind, version, state, licence, capabilities, bundle, shipped, signer, reason, note]
+      required: [id, kind, version, state, licence, capabilities, bundle, shipped, signer, reason, note, pinned, availableVersion, replacedVersion]
       properties:
         id: {type: string}
         kind: {type: string, enum: [storage, auth, tracing, connector, protocol, admin]}
@@ -2229,6 +2229,9 @@ components:
         signer: {type: [string, 'null'], description: The name of the trusted key that signed the bundle}
         reason: {type: [string, 'null'], description: The reason why the plugin is not running}
         note: {type: [string, 'null']}
+        pinned: {type: boolean, description: True if the plugin was installed from a file and keeps its version when the broker is upgraded}
+        availableVersion: {type: [string, 'null'], description: The version that is shipped with the broker if that is newer}
+        replacedVersion: {type: [string, 'null'], description: The installed version in whose place the shipped one runs}
     PluginPlan:
       type: object
       required: [action, id, kind, version, installedVersion, licence, capabilities, newCapabilities, listeners, upgrade, usedBy]

@@ -259,7 +259,7 @@ class InstalledPluginsTest {
     }
 
     private static PluginEntry entry(String id, String version, String hash, DesiredState wanted) {
-        return new PluginEntry(id, "protocol", version, hash, wanted);
+        return new PluginEntry(id, "protocol", version, hash, wanted, !hash.isEmpty());
     }
 
     private List<String> bundles() throws IOException {

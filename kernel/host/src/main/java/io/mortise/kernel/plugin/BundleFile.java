@@ -142,6 +142,11 @@ public record BundleFile(FileLayer files, Path root, String name) {
         return "sha256:" + HexFormat.of().formatHex(digest.digest());
     }
 
+    /** Returns true if both jars have the same bytes. */
+    boolean isIdenticalTo(BundleFile other) throws IOException {
+        return size() == other.size() && hash().equals(other.hash());
+    }
+
     private static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");

@@ -26,12 +26,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Manages the bundle files: those shipped with the broker, and those that operators installed in
  * {@code data/plugins}. The metadata determines which of them are in use. A file is durable before
  * the metadata refers to its hash, and is deleted only after the metadata no longer does, so a
  * crash leaves at most an unused file.
+ *
+ * <p>An installed plugin that came with an earlier release runs in the version of this release,
+ * unless it is pinned. That is decided at each start, and changes neither the metadata nor the
+ * installed file, so an operator can go back to that file.
  */
 public final class BundleStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BundleStore.class);
@@ -39,6 +44,9 @@ public final class BundleStore implements AutoCloseable {
 
     /** The name prefix of uploaded files that have not been accepted yet. */
     static final String UPLOAD = "upload-";
+
+    /** The name prefix of uploads that are copies of shipped bundles, requested by their id. */
+    private static final String UPLOAD_BY_ID = UPLOAD + "shipped-";
 
     private final DiskFileLayer data;
     private final @Nullable DiskFileLayer shipped;
@@ -50,6 +58,12 @@ public final class BundleStore implements AutoCloseable {
 
     /** The ids of the plugins that are present without having been installed. */
     private final Set<String> delivered = ConcurrentHashMap.newKeySet();
+
+    /** The shipped bundles that run without having been installed, by plugin id. */
+    private final Map<String, VerifiedBundle> standard = new ConcurrentHashMap<>();
+
+    /** The installed versions in whose place a shipped bundle runs, by plugin id. */
+    private final Map<String, String> replaced = new ConcurrentHashMap<>();
 
     /**
      * Creates the store and deletes leftover uploads.
@@ -101,10 +115,14 @@ public final class BundleStore implements AutoCloseable {
             }
         }
         delivered.addAll(wanted.keySet());
-        space.cacheOf(fingerprint(wanted));
+        standard.putAll(wanted);
         for (PluginEntry entry : catalog.entries()) {
             override(entry, wanted, absent);
         }
+        var outsideData = new TreeMap<>(wanted);
+        outsideData.keySet().retainAll(replaced.keySet());
+        outsideData.putAll(standard);
+        space.cacheOf(fingerprint(outsideData));
         absent.addAll(installAll(wanted));
         return absent;
     }
@@ -112,6 +130,49 @@ public final class BundleStore implements AutoCloseable {
     /** Returns the optional bundles that are shipped with the broker and can be installed. */
     OfferedBundles offered() {
         return trust.offered();
+    }
+
+    /** Returns the standard or optional bundle of a plugin, or null if none is shipped. */
+    private @Nullable VerifiedBundle shippedBundle(String id) {
+        VerifiedBundle bundle = standard.get(id);
+        return bundle != null ? bundle : optionalBundle(id);
+    }
+
+    private @Nullable VerifiedBundle optionalBundle(String id) {
+        BundleFile file = offered().findOrNull(id);
+        try {
+            return file == null ? null : new VerifiedBundle(file, Origin.SHIPPED);
+        } catch (RefusedException damaged) {
+            LOG.debug("Ignoring the optional bundle of {}", id, damaged);
+            return null;
+        }
+    }
+
+    /**
+     * Compares a plugin with the shipped one.
+     *
+     * @param loaded the version that the host has loaded
+     */
+    PluginVersions versions(String id, String loaded) {
+        PluginEntry entry = catalog.entry(id);
+        // The entry has a later version if an upgrade waits for a restart.
+        List<String> present =
+                entry == null || entry.hash().isEmpty()
+                        ? List.of(loaded)
+                        : List.of(loaded, entry.version());
+        // In a cluster, operators copy optional bundles to the standard ones.
+        String available =
+                Stream.concat(
+                                Stream.ofNullable(standard.get(id)),
+                                Stream.ofNullable(optionalBundle(id)))
+                        .map(bundle -> bundle.contents().descriptor().version())
+                        .filter(
+                                it ->
+                                        present.stream()
+                                                .allMatch(own -> PluginPlan.compare(it, own) > 0))
+                        .max(PluginPlan::compare)
+                        .orElse(null);
+        return new PluginVersions(entry != null && entry.pinned(), available, replaced.get(id));
     }
 
     /** Records a plugin that is shipped with the broker, but not as a bundle. */
@@ -137,7 +198,27 @@ public final class BundleStore implements AutoCloseable {
      * @param signature the 64-byte signature, or null
      */
     BundleFile receive(InputStream bundle, byte @Nullable [] signature) throws IOException {
-        String name = DIRECTORY + "/" + UPLOAD + uploads.incrementAndGet() + ".jar";
+        BundleFile received = write(UPLOAD, bundle);
+        if (signature != null) {
+            received.sign(signature);
+        }
+        return received;
+    }
+
+    /**
+     * Copies a shipped bundle to a temporary file.
+     *
+     * @throws RefusedException if no shipped bundle has this id
+     */
+    BundleFile receiveShipped(String id) throws IOException {
+        VerifiedBundle bundle = standard.get(id);
+        try (InputStream bytes = (bundle != null ? bundle.file() : offered().find(id)).stream()) {
+            return write(UPLOAD_BY_ID, bytes);
+        }
+    }
+
+    private BundleFile write(String prefix, InputStream bundle) throws IOException {
+        String name = DIRECTORY + "/" + prefix + uploads.incrementAndGet() + ".jar";
         try (StorageFile file = data.open(name, OpenMode.CREATE_NEW)) {
             byte[] chunk = new byte[64 << 10];
             long position = 0;
@@ -147,11 +228,7 @@ public final class BundleStore implements AutoCloseable {
             }
             file.force();
         }
-        var received = new BundleFile(data, data.root(), name);
-        if (signature != null) {
-            received.sign(signature);
-        }
-        return received;
+        return new BundleFile(data, data.root(), name);
     }
 
     /**
@@ -160,6 +237,11 @@ public final class BundleStore implements AutoCloseable {
      * @throws RefusedException if the bundle is not trusted
      */
     Origin origin(BundleFile received) throws IOException {
+        for (VerifiedBundle bundle : standard.values()) {
+            if (bundle.file().isIdenticalTo(received)) {
+                return Origin.SHIPPED;
+            }
+        }
         return trust.origin(received);
     }
 
@@ -175,11 +257,13 @@ public final class BundleStore implements AutoCloseable {
         String name = "%s/%s-%s.jar".formatted(DIRECTORY, stem(descriptor, hash), number);
         BundleFile kept = received.renamed(name);
         data.forceDirectory(DIRECTORY);
-        return new StoredBundle(new VerifiedBundle(kept, origin), descriptor, hash);
+        boolean pinned = !received.shortName().startsWith(UPLOAD_BY_ID);
+        return new StoredBundle(new VerifiedBundle(kept, origin), descriptor, hash, pinned);
     }
 
     /** A bundle below data/plugins. */
-    record StoredBundle(VerifiedBundle bundle, PluginDescriptor descriptor, String hash) {}
+    record StoredBundle(
+            VerifiedBundle bundle, PluginDescriptor descriptor, String hash, boolean pinned) {}
 
     /** Installs a stored bundle in the OSGi framework. */
     BundleUnit load(StoredBundle kept) throws IOException {
@@ -199,7 +283,9 @@ public final class BundleStore implements AutoCloseable {
                         kept.descriptor().kind().text(),
                         kept.descriptor().version(),
                         kept.hash(),
-                        stopped ? DesiredState.STOPPED : DesiredState.ACTIVE));
+                        stopped ? DesiredState.STOPPED : DesiredState.ACTIVE,
+                        kept.pinned()));
+        replaced.remove(kept.descriptor().id());
     }
 
     /**
@@ -231,6 +317,7 @@ public final class BundleStore implements AutoCloseable {
         } else {
             catalog.remove(id);
         }
+        replaced.remove(id);
     }
 
     /**
@@ -340,17 +427,44 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /**
-     * Checks again that the signer of an unchanged bundle is trusted. Returns the error or null.
+     * Adds the successor of an unchanged bundle to {@code wanted}, or else the bundle itself if it
+     * is still trusted. Returns the error or null.
      */
     private @Nullable String judge(
             PluginEntry entry, BundleFile file, Map<String, VerifiedBundle> wanted)
             throws IOException {
         try {
-            wanted.put(entry.id(), new VerifiedBundle(file, origin(file)));
+            VerifiedBundle successor = successor(entry, file);
+            if (successor == null) {
+                wanted.put(entry.id(), new VerifiedBundle(file, origin(file)));
+            } else {
+                wanted.put(entry.id(), successor);
+                replaced.put(entry.id(), entry.version());
+                LOG.info(
+                        "{}, which came with this broker, replaces the installed version {}. To go"
+                                + " back and pin that version, run 'mortise plugin upgrade {}'",
+                        successor.contents().descriptor().title(),
+                        entry.version(),
+                        data.root().resolve(file.name()));
+            }
             return null;
         } catch (RefusedException distrusted) {
             return distrusted.refusal().message();
         }
+    }
+
+    /** Returns the shipped bundle that runs in the place of an installed one, or null. */
+    private @Nullable VerifiedBundle successor(PluginEntry entry, BundleFile installed)
+            throws IOException {
+        VerifiedBundle candidate = shippedBundle(entry.id());
+        // No release signs its own bundles.
+        if (candidate == null || entry.pinned() || installed.signature() != null) {
+            return null;
+        }
+        return BundleSuccession.succeeds(candidate.contents(), installed.contents())
+                        && !candidate.file().isIdenticalTo(installed)
+                ? candidate
+                : null;
     }
 
     private List<PluginUnit> installAll(Map<String, VerifiedBundle> wanted) throws IOException {

@@ -72,10 +72,15 @@ public final class OfferedBundles {
                                         : "; there are: " + String.join(", ", all.keySet())));
     }
 
+    /** Returns the bundle of a plugin, or null if no optional bundle has this id. */
+    @Nullable BundleFile findOrNull(String id) {
+        return byId().get(id);
+    }
+
     /** Returns true if the file is identical to one of the optional bundles. */
     boolean include(BundleFile file) throws IOException {
         for (BundleFile offered : byId().values()) {
-            if (offered.size() == file.size() && offered.hash().equals(file.hash())) {
+            if (offered.isIdenticalTo(file)) {
                 return true;
             }
         }

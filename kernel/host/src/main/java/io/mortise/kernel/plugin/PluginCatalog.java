@@ -56,7 +56,8 @@ final class PluginCatalog {
                             entry.kind(),
                             entry.version(),
                             entry.hash(),
-                            entry.wanted().name()));
+                            entry.wanted().name(),
+                            entry.pinned()));
         }
     }
 

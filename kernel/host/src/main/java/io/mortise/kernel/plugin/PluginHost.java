@@ -140,7 +140,15 @@ public final class PluginHost implements AutoCloseable {
     /** Adds the bundles that are shipped with the broker and those that operators installed. */
     public void addBundles() throws IOException {
         for (PluginUnit unit : store.units()) {
-            slots.put(unit.descriptor().id(), slot(unit));
+            PluginDescriptor descriptor = unit.descriptor();
+            slots.put(descriptor.id(), slot(unit));
+            String available = store.versions(descriptor.id(), descriptor.version()).available();
+            if (available != null) {
+                LOG.warn(
+                        "{} is older than version {}, which came with this broker",
+                        descriptor.title(),
+                        available);
+            }
         }
     }
 
@@ -192,6 +200,11 @@ public final class PluginHost implements AutoCloseable {
         return slot(id).status();
     }
 
+    /** Compares a plugin with the one of the same id that is shipped with the broker. Blocks. */
+    public PluginVersions versions(PluginStatus plugin) {
+        return store.versions(plugin.id(), plugin.version());
+    }
+
     /** Returns the ids of active plugins that are not ready to serve yet. */
     public List<String> notReady() {
         return slots.entrySet().stream()
@@ -206,14 +219,13 @@ public final class PluginHost implements AutoCloseable {
     }
 
     /**
-     * Like {@link #receive(InputStream)}, for an optional plugin that is shipped with the broker.
+     * Like {@link #receive(InputStream)}, for a plugin that is shipped with the broker. Unlike an
+     * uploaded bundle, it is not pinned when it is installed.
      *
-     * @throws RefusedException if no optional plugin has this id
+     * @throws RefusedException if no shipped plugin has this id
      */
     public BundleFile receiveOffered(String id) throws IOException {
-        try (InputStream bundle = store.offered().find(id).stream()) {
-            return receive(bundle);
-        }
+        return store.receiveShipped(id);
     }
 
     /** Streams a bundle to data/plugins, for a later {@link #install}, upgrade or verification. */

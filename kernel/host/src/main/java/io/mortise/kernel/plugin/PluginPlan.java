@@ -44,7 +44,7 @@ public record PluginPlan(
         return order > 0 ? Action.UPGRADE : Action.DOWNGRADE;
     }
 
-    private static int compare(String one, String other) {
+    static int compare(String one, String other) {
         try {
             return Version.parse(one).compareTo(Version.parse(other));
         } catch (IllegalArgumentException noNumbers) {

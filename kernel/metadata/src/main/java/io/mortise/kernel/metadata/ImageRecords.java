@@ -167,7 +167,8 @@ final class ImageRecords {
                 plugin.kind(),
                 plugin.version(),
                 plugin.hash(),
-                plugin.wanted().name());
+                plugin.wanted().name(),
+                plugin.pinned());
     }
 
     static ConnectorPut put(ConnectorDefinition connector) {

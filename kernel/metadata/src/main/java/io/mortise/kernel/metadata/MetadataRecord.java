@@ -73,7 +73,9 @@ public sealed interface MetadataRecord {
 
     record RuleRemoved(String id) implements MetadataRecord {}
 
-    record PluginPut(String id, String kind, String version, String hash, String wanted)
+    /** Version 1 has no {@code pinned}, which is then false. */
+    record PluginPut(
+            String id, String kind, String version, String hash, String wanted, boolean pinned)
             implements MetadataRecord {}
 
     record PluginRemoved(String id) implements MetadataRecord {}

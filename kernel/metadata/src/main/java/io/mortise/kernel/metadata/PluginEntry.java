@@ -10,9 +10,11 @@ package io.mortise.kernel.metadata;
  * @param version the bundle's version, or empty for the version shipped with the broker
  * @param hash the bundle's hash, as {@code sha256:} and 64 hexadecimal digits, or empty for the
  *     shipped bundle
+ * @param pinned true if the bundle was installed from a file, so that no later release of the
+ *     broker replaces it; false in all entries written before 0.6.0
  */
 public record PluginEntry(
-        String id, String kind, String version, String hash, DesiredState wanted) {
+        String id, String kind, String version, String hash, DesiredState wanted, boolean pinned) {
     /** The desired state. */
     public enum DesiredState {
         ACTIVE,
@@ -24,7 +26,7 @@ public record PluginEntry(
 
     /** Returns an entry for the bundle that is shipped with the broker. */
     public static PluginEntry shipped(String id, String kind, DesiredState wanted) {
-        return new PluginEntry(id, kind, "", "", wanted);
+        return new PluginEntry(id, kind, "", "", wanted, false);
     }
 
     /** Returns true if this entry is equivalent to having no entry. */
@@ -33,6 +35,6 @@ public record PluginEntry(
     }
 
     public PluginEntry withWanted(DesiredState other) {
-        return new PluginEntry(id, kind, version, hash, other);
+        return new PluginEntry(id, kind, version, hash, other, pinned);
     }
 }

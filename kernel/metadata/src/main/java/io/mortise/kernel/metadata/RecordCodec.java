@@ -34,7 +34,7 @@ final class RecordCodec {
                     new Kind("user-removed", 1, MetadataRecord.UserRemoved.class),
                     new Kind("rule", 1, MetadataRecord.RulePut.class),
                     new Kind("rule-removed", 1, MetadataRecord.RuleRemoved.class),
-                    new Kind("plugin", 1, MetadataRecord.PluginPut.class),
+                    new Kind("plugin", 2, MetadataRecord.PluginPut.class),
                     new Kind("plugin-removed", 1, MetadataRecord.PluginRemoved.class),
                     new Kind("connector", 1, MetadataRecord.ConnectorPut.class),
                     new Kind("connector-removed", 1, MetadataRecord.ConnectorRemoved.class),

@@ -170,7 +170,8 @@ final class Replay {
                 put.kind(),
                 put.version(),
                 put.hash(),
-                PluginEntry.DesiredState.valueOf(put.wanted()));
+                PluginEntry.DesiredState.valueOf(put.wanted()),
+                put.pinned());
     }
 
     private static ConnectorDefinition connector(ConnectorPut put) {

@@ -32,7 +32,7 @@ final class RecordCodecTest {
                     new MetadataRecord.RulePut(
                             "r", "t", "DENY", "User:*", "*", "TOPIC", "PREFIX", "x", "READ"),
                     new MetadataRecord.RuleRemoved("r"),
-                    new MetadataRecord.PluginPut("p", "auth", "1.2", "sha256:0", "STOPPED"),
+                    new MetadataRecord.PluginPut("p", "auth", "1.2", "sha256:0", "STOPPED", true),
                     new MetadataRecord.PluginRemoved("p"),
                     new MetadataRecord.ConnectorPut(
                             "c", "t", "p", List.of("orders"), Map.of("url", "u"), false),
@@ -52,6 +52,15 @@ final class RecordCodecTest {
     void everyRecordReplays() {
         assertThat(Replay.apply(MetadataImage.EMPTY, ONE_OF_EACH).nextProducerId())
                 .isEqualTo(1_000);
+    }
+
+    @Test
+    void aPluginOfAnOlderReleaseIsNotPinned() throws Exception {
+        String data = "{'id':'p','kind':'auth','version':'1','hash':'sha256:0','wanted':'ACTIVE'}";
+        assertThat(read("{'type':'plugin','version':1,'data':" + data + "}"))
+                .containsExactly(
+                        new MetadataRecord.PluginPut(
+                                "p", "auth", "1", "sha256:0", "ACTIVE", false));
     }
 
     @Test

@@ -3,6 +3,7 @@
 package io.mortise.tests.smoke;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration.Health;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +97,23 @@ class ReadinessTest {
             looking.interrupt();
             looking.join();
             assertThat(seen).isNotEmpty().allMatch(Health::ready);
+        }
+    }
+
+    @Test
+    void doesNotStartIfTheEngineOfItsStateFails(@TempDir Path other) throws Exception {
+        var builder = EmbeddedBroker.builder(other).plugins("storage-segment");
+        builder.start().close();
+        Path lock = other.resolve("logs/segment/lock");
+        Files.delete(lock);
+        Files.createDirectory(lock);
+
+        assertThatThrownBy(builder::start)
+                .hasMessageContaining("queues and sessions need the plugin 'storage-segment'");
+
+        Files.delete(lock);
+        try (var broker = builder.start()) {
+            assertThat(broker.isActive()).isTrue();
         }
     }
 }

@@ -29,7 +29,9 @@ import io.mortise.kernel.plugin.LifecycleLimits;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
+import io.mortise.kernel.plugin.PluginStatus;
 import io.mortise.kernel.plugin.SystemExports;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
@@ -40,13 +42,16 @@ import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.EngineCatalog;
 import io.mortise.kernel.topic.TopicLogs;
+import io.mortise.kernel.topic.TopicPolicy;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -154,6 +159,8 @@ final class BrokerLifecycle implements AutoCloseable {
             BrokerTopics opened = openTopics();
             if (cluster != null) {
                 closings.push(cluster); // leaves the group before the logs are closed
+            } else {
+                requireStateEngine(opened);
             }
             this.node =
                     new NodeServices(
@@ -415,6 +422,31 @@ final class BrokerLifecycle implements AutoCloseable {
                                     + options.bundles()
                                     + " holds no storage plugin, and none was installed: name"
                                     + " another with --plugins");
+        }
+    }
+
+    /**
+     * Refuses to start if the storage plugin of the queues or sessions has failed, because the
+     * broker would wait for their recovery for ever. A plugin that an operator installed is exempt,
+     * since only a running broker can replace it.
+     */
+    private void requireStateEngine(BrokerTopics opened) {
+        String key = "storage.engine";
+        String ofNewTopics =
+                options.config().topics().defaults().getOrDefault(key, TopicPolicy.builtIn(key));
+        for (String name : List.of(TopicNames.QUEUES, TopicNames.SESSIONS)) {
+            Topic topic = opened.find(TenantId.DEFAULT, name);
+            String id = "storage-" + (topic == null ? ofNewTopics : topic.config(key));
+            for (PluginStatus plugin : plugins.list()) {
+                if (plugin.id().equals(id)
+                        && plugin.shipped()
+                        && plugin.state() == PluginState.FAILED) {
+                    throw new RefusedException(
+                            Reason.STORAGE_UNAVAILABLE,
+                            "queues and sessions need the plugin '%s', which has failed; correct the cause in the log above, and start the broker again"
+                                    .formatted(id));
+                }
+            }
         }
     }
 

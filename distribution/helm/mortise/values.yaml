@@ -38,7 +38,9 @@ listeners:
   amqp: {enabled: true, port: 5672}
   amqps: {enabled: false, port: 5671, protocol: amqp, tlsSecret: ""}
   amqp-management: {enabled: false, port: 15672}
-  rocketmq: {enabled: false, port: 9876}
+  # amqp-prometheus: {port: 15692}
+  # kafka-connect: {port: 8083}
+  rocketmq: {enabled: false, port: 9876}  # also opens the VIP port, 9874
   rocketmq-grpc: {enabled: false, port: 8081}
   admin: {enabled: true, port: 8080}
 

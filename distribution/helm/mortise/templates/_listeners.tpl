@@ -25,6 +25,29 @@ SPDX-License-Identifier: Apache-2.0
 {{- toYaml $enabled -}}
 {{- end -}}
 
+{{- /*
+The ports of the enabled listeners as YAML, by name. Besides its own port, a RocketMQ remoting listener opens the VIP port two below,
+unless another listener has that port. A VIP port is named by its number, because a port's name has at most 15 characters.
+*/ -}}
+{{- define "mortise.ports" -}}
+{{- $listeners := include "mortise.listeners" . | fromYaml -}}
+{{- $ports := dict -}}
+{{- $taken := list -}}
+{{- range $name, $it := $listeners -}}
+{{-   $_ := set $ports $name (pick $it "port" "external" "nodePort") -}}
+{{-   $taken = append $taken (int $it.port) -}}
+{{- end -}}
+{{- if ne (dig "plugins" "protocol-rocketmq" "vipChannelEnabled" true .Values.config | toString) "false" -}}
+{{-   range $it := $listeners -}}
+{{-     $port := sub (int $it.port) 2 | int -}}
+{{-     if and (eq $it.protocol "rocketmq") (gt $port 0) (not (has $port $taken)) -}}
+{{-       $_ := set $ports (printf "vip-%d" $port) (dict "port" $port "external" $it.external) -}}
+{{-     end -}}
+{{-   end -}}
+{{- end -}}
+{{- toYaml $ports -}}
+{{- end -}}
+
 {{- /* mortise.yaml */ -}}
 {{- define "mortise.config" -}}
 {{- $entries := dict -}}

@@ -2,7 +2,7 @@
 Copyright 2026 the Mortise authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
-{{- $listeners := include "mortise.listeners" . | fromYaml }}
+{{- $ports := include "mortise.ports" . | fromYaml }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -19,7 +19,7 @@ spec:
   selector:
     {{- include "mortise.selector" $ | nindent 4 }}
   ports:
-    {{- range $name, $it := $listeners }}
+    {{- range $name, $it := $ports }}
     - name: {{ $name | quote }}
       port: {{ int $it.port }}
       targetPort: {{ $name | quote }}
@@ -37,13 +37,13 @@ spec:
   selector:
     {{- include "mortise.selector" $ | nindent 4 }}
   ports:
-    {{- range $name, $it := $listeners }}
+    {{- range $name, $it := $ports }}
     - name: {{ $name | quote }}
       port: {{ int $it.port }}
       targetPort: {{ $name | quote }}
     {{- end }}
 {{- $external := dict }}
-{{- range $name, $it := $listeners }}
+{{- range $name, $it := $ports }}
 {{-   if $it.external }}
 {{-     $_ := set $external $name $it }}
 {{-   end }}

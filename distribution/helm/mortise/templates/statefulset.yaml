@@ -85,7 +85,7 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
-            {{- range $name, $it := $listeners }}
+            {{- range $name, $it := include "mortise.ports" . | fromYaml }}
             - {name: {{ quote $name }}, containerPort: {{ int $it.port }}}
             {{- end }}
           startupProbe:

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** What helm makes of the chart, and what it refuses. */
@@ -65,6 +66,37 @@ final class HelmChartTest {
         assertThat(objects.get("Ingress/shop-mortise-mqtt-ws").toString())
                 .doesNotContain("ssl-passthrough");
         assertThat(text).as("not as a floating point number").contains("retention.ms: 2592000000");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "|{}|9874 9876",
+                "|{plugins: {protocol-rocketmq: {vipChannelEnabled: false}}}|9876",
+                "own: {protocol: rocketmq, port: 9874, external: true}|{}|9872 9874 9876"
+            })
+    void thePodAndTheServicesHaveRocketMqsVipPort(String listener, String config, String ports)
+            throws Exception {
+        String values =
+                "listeners: {rocketmq: {enabled: true, external: true}, %s}\nconfig: %s"
+                        .formatted(listener == null ? "" : listener, config);
+        Map<String, JsonNode> objects = new Helm(directory).render(values);
+
+        JsonNode pod =
+                objects.get("StatefulSet/shop-mortise")
+                        .at("/spec/template/spec/containers/0/ports");
+        assertThat(pod.findValuesAsText("containerPort"))
+                .filteredOn(it -> it.startsWith("987"))
+                .containsExactlyInAnyOrder(ports.split(" "));
+        for (String suffix : List.of("", "-headless", "-external")) {
+            JsonNode service = objects.get("Service/shop-mortise" + suffix).at("/spec/ports");
+            assertThat(service.findValuesAsText("port"))
+                    .filteredOn(it -> it.startsWith("987"))
+                    .containsExactlyInAnyOrder(ports.split(" "));
+            assertThat(service.findValuesAsText("targetPort"))
+                    .isSubsetOf(pod.findValuesAsText("name"));
+        }
     }
 
     @Test

@@ -15,5 +15,10 @@ listeners:
     bind: [0.0.0.0]
   amqp-management:
     bind: [0.0.0.0]
+  rocketmq:
+    bind: [0.0.0.0]
+    advertised: localhost # right for "-p 9876:9876", as for Kafka
+  rocketmq-grpc:
+    bind: [0.0.0.0]
   admin:
     bind: [0.0.0.0]

@@ -32,6 +32,12 @@
             <artifactId>slf4j-jdk14</artifactId>
             <scope>runtime</scope>
         </dependency>
+        <dependency>
+            <!-- Micrometer needs it. With the scope that the parent gives it, the list of libraries would omit it. -->
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+            <scope>runtime</scope>
+        </dependency>
         <!-- The shipped plugins. Their libraries are inside the bundles. The name decides the folder: see directory.xml. -->
         <dependency>
             <groupId>io.mortise</groupId>
@@ -242,6 +248,20 @@
                                     </includes>
                                 </fileset>
                             </filesets>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <!-- Lists the libraries in lib/, including those that no Mortise jar depends on. -->
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>license-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>licences</id>
+                        <configuration>
+                            <acceptPomPackaging>true</acceptPomPackaging>
+                            <outputDirectory>${project.build.directory}/licenses</outputDirectory>
                         </configuration>
                     </execution>
                 </executions>

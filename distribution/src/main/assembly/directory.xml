@@ -17,6 +17,7 @@
             <includes>
                 <include>io.mortise:mortise-kernel</include>
                 <include>org.slf4j:slf4j-jdk14</include>
+                <include>org.jspecify:jspecify</include>
             </includes>
         </dependencySet>
         <dependencySet>
@@ -64,6 +65,10 @@
         </fileSet>
         <fileSet>
             <directory>src/main/licenses</directory>
+            <outputDirectory>licenses</outputDirectory>
+        </fileSet>
+        <fileSet>
+            <directory>${project.build.directory}/licenses</directory>
             <outputDirectory>licenses</outputDirectory>
         </fileSet>
         <fileSet>

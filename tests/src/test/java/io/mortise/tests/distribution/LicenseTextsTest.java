@@ -46,6 +46,7 @@ final class LicenseTextsTest {
                 read(jar, hasOwnText, lists);
             }
         }
+        lists.append(Files.readString(Shipped.home().resolve("licenses/THIRD-PARTY.txt")));
         Set<String> needText = new TreeSet<>();
         LIBRARY.matcher(lists)
                 .results()
@@ -82,6 +83,40 @@ final class LicenseTextsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void everyShippedLibraryIsListed() throws IOException {
+        String list = Files.readString(Shipped.home().resolve("licenses/THIRD-PARTY.txt"));
+        for (String folder : List.of("lib/kernel", "lib/cli")) {
+            assertListed(Shipped.jars(folder).stream(), list, folder);
+        }
+        for (String folder : List.of("plugins", "connectors")) {
+            for (Path bundle : Shipped.jars(folder)) {
+                try (var zip = new ZipFile(bundle.toFile())) {
+                    assertListed(
+                            zip.stream()
+                                    .map(ZipEntry::getName)
+                                    .filter(it -> it.endsWith(".jar"))
+                                    .map(Path::of),
+                            new String(
+                                    zip.getInputStream(zip.getEntry(LIST)).readAllBytes(), UTF_8),
+                            bundle.getFileName().toString());
+                }
+            }
+        }
+    }
+
+    private static void assertListed(Stream<Path> jars, String list, String where) {
+        List<String> listed =
+                LIBRARY.matcher(list).results().map(it -> it.group(2) + "-" + it.group(3)).toList();
+        assertThat(jars.map(it -> it.getFileName().toString()))
+                .as("the libraries of %s that are not listed", where)
+                .filteredOn(
+                        jar ->
+                                !jar.startsWith("mortise-")
+                                        && listed.stream().noneMatch(jar::startsWith))
+                .isEmpty();
     }
 
     /** Returns the first word of each line that is not indented. */

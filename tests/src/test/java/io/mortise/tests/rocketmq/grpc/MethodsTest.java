@@ -66,8 +66,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
 import java.net.Socket;
@@ -172,8 +170,6 @@ class MethodsTest {
         assertThat(sent("checked", it -> it.setTag("a|b"))).isEqualTo(Code.ILLEGAL_MESSAGE_TAG);
         assertThat(sent("checked", it -> it.addKeys("\n"))).isEqualTo(Code.ILLEGAL_MESSAGE_KEY);
         assertThat(sent("checked", it -> it.setMessageId(""))).isEqualTo(Code.ILLEGAL_MESSAGE_ID);
-        assertThat(sent("checked", it -> it.setBodyEncoding(Encoding.GZIP)))
-                .isEqualTo(Code.MESSAGE_CORRUPTED);
         assertThat(sent(message("checked", ""))).isEqualTo(Code.MESSAGE_BODY_EMPTY);
         assertThat(sent("no.dots", _ -> {})).isEqualTo(Code.ILLEGAL_TOPIC);
         assertThat(sent(message("checked", "x").putUserProperties("TRAN_MSG", "true")))
@@ -228,6 +224,49 @@ class MethodsTest {
         assertThat(KafkaRead.all(bed.address("kafka"), "packed"))
                 .extracting(it -> it.value())
                 .containsExactly("a", "b");
+    }
+
+    @Test
+    void aBodyThatDeclaresGzipButIsNotArrivesUnchanged() throws Exception {
+        bed.topic("declared", 1, "NORMAL");
+        List<ByteString> bodies = List.of(ByteString.copyFromUtf8("plain"), truncated(gzip(1000)));
+        for (ByteString body : bodies) {
+            assertThat(sent(declaringGzip("declared", body))).isEqualTo(Code.OK);
+
+            Message received = client.receive(poll("g", "declared")).getFirst();
+            assertThat(received.getBody()).isEqualTo(body);
+            assertThat(received.getSystemProperties().getBodyEncoding()).isEqualTo(Encoding.GZIP);
+            assertThat(received.getUserPropertiesMap()).isEmpty();
+        }
+        assertThat(KafkaRead.all(bed.address("kafka"), "declared").getFirst().value())
+                .isEqualTo("plain");
+    }
+
+    @Test
+    void decompressedBytesCountTowardsTheLimitEvenIfDecompressionFails() throws Exception {
+        assertThat(sent(declaringGzip("inflated", gzip(4 << 20)))).isEqualTo(Code.OK);
+        assertThat(sent(declaringGzip("inflated", gzip((4 << 20) + 1))))
+                .isEqualTo(Code.MESSAGE_BODY_TOO_LARGE);
+        Message.Builder broken = declaringGzip("inflated", truncated(gzip(3 << 20)));
+        assertThat(sent(broken, broken)).isEqualTo(Code.MESSAGE_BODY_TOO_LARGE);
+    }
+
+    private static Message.Builder declaringGzip(String topic, ByteString body) {
+        Message.Builder message = message(topic, "x").setBody(body);
+        message.getSystemPropertiesBuilder().setBodyEncoding(Encoding.GZIP);
+        return message;
+    }
+
+    private static ByteString gzip(int zeros) throws Exception {
+        var packed = ByteString.newOutput();
+        try (var out = new GZIPOutputStream(packed)) {
+            out.write(new byte[zeros]);
+        }
+        return packed.toByteString();
+    }
+
+    private static ByteString truncated(ByteString bytes) {
+        return bytes.substring(0, bytes.size() - 1);
     }
 
     @Test

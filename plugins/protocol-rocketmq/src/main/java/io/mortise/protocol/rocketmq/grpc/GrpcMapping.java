@@ -4,7 +4,6 @@ package io.mortise.protocol.rocketmq.grpc;
 
 import static io.mortise.protocol.rocketmq.grpc.StatusException.require;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.mortise.protocol.rocketmq.codec.Properties;
@@ -22,8 +21,6 @@ import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.util.NetUtil;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,8 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.InflaterInputStream;
 
 /**
  * Converts between gRPC messages and the message model shared with remoting, in which system
@@ -41,6 +36,11 @@ import java.util.zip.InflaterInputStream;
 final class GrpcMapping {
     private static final String BORN_HOST = "__BORNHOST";
     private static final String TRACE_CONTEXT = "TRACE_CONTEXT";
+
+    /** Keeps the declared encoding of a body that is stored unchanged, for gRPC consumers. */
+    private static final String BODY_ENCODING = "__BODY_ENCODING";
+
+    private static final String GZIP = "GZIP";
 
     /** The property names that have a meaning to the broker or to remoting clients. */
     private static final Set<String> SYSTEM =
@@ -66,6 +66,7 @@ final class GrpcMapping {
                     Popped.DEAD_MESSAGE_ID,
                     BORN_HOST,
                     TRACE_CONTEXT,
+                    BODY_ENCODING,
                     "WAIT",
                     "POP_CK",
                     "MIN_OFFSET",
@@ -123,12 +124,9 @@ final class GrpcMapping {
         return type;
     }
 
-    /**
-     * Validates and converts a producer's message. Decompression stops once the body exceeds {@code
-     * mostBytes}; the caller checks the size.
-     */
+    /** Validates and converts a producer's message. */
     static RocketMessage fromClient(
-            Message message, InetSocketAddress from, long nowMillis, int mostBytes) {
+            Message message, DecodedBody body, InetSocketAddress from, long nowMillis) {
         check(message);
         Map<String, String> properties = new LinkedHashMap<>(message.userProperties());
         put(properties, Properties.TAGS, message.tag());
@@ -150,11 +148,12 @@ final class GrpcMapping {
                         Long.toString(Math.ceilDiv(message.recoveryMillis(), 1000)));
             }
         }
-        byte[] body =
-                message.gzip() ? inflate(message.body(), mostBytes) : message.body().toByteArray();
+        if (body.declaresGzip()) {
+            properties.put(BODY_ENCODING, GZIP);
+        }
         return new RocketMessage(
                 properties,
-                body,
+                body.bytes(),
                 0,
                 message.bornMillis() < 0 ? nowMillis : message.bornMillis(),
                 from,
@@ -228,24 +227,6 @@ final class GrpcMapping {
     }
 
     /**
-     * Decompresses a gzip or zlib body; some clients declare zlib as GZIP. Returns {@code mostBytes
-     * + 1} bytes if the body is too large.
-     */
-    private static byte[] inflate(ByteString body, int mostBytes) {
-        boolean gzip = body.byteAt(0) == 0x1F;
-        try (InputStream in =
-                gzip
-                        ? new GZIPInputStream(body.newInput())
-                        : new InflaterInputStream(body.newInput())) {
-            return in.readNBytes(mostBytes + 1);
-        } catch (IOException broken) {
-            throw new StatusException(
-                    Code.MESSAGE_CORRUPTED,
-                    "the message body declares the encoding GZIP but cannot be decompressed");
-        }
-    }
-
-    /**
      * Converts a message of any protocol for a gRPC client.
      *
      * @param otherwiseId supplies the id if the message has none
@@ -269,7 +250,7 @@ final class GrpcMapping {
                 topic,
                 user,
                 UnsafeByteOperations.unsafeWrap(message.body()),
-                false,
+                GZIP.equals(properties.get(BODY_ENCODING)),
                 type,
                 Objects.requireNonNullElseGet(properties.get(Properties.UNIQUE_KEY), otherwiseId),
                 properties.getOrDefault(Properties.TAGS, ""),

@@ -82,9 +82,10 @@ record ProducerMethods(Services services) {
                                 + services.settings().maxDelayMillis() / 1000
                                 + " s (timerMaxDelaySec)");
             }
+            DecodedBody body = DecodedBody.of(each, room);
             RocketMessage message =
-                    GrpcMapping.fromClient(each, request.session().client().remote(), now, room);
-            room -= message.body().length;
+                    GrpcMapping.fromClient(each, body, request.session().client().remote(), now);
+            room -= body.chargedBytes();
             if (room < 0) {
                 throw new StatusException(
                         Code.MESSAGE_BODY_TOO_LARGE,

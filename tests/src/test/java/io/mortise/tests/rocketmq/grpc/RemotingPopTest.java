@@ -55,6 +55,7 @@ import java.util.stream.Stream;
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 class RemotingPopTest {
     private static final long PATIENCE_MILLIS = 30_000;
+    private static final long LONG_MILLIS = 600_000;
 
     private static GrpcBroker bed;
     private static DefaultMQProducer producer;
@@ -66,6 +67,7 @@ class RemotingPopTest {
         producer.setNamesrvAddr(broker());
         producer.setUseTLS(true);
         producer.setSendMsgTimeout((int) PATIENCE_MILLIS);
+        producer.setMqClientApiTimeout((int) PATIENCE_MILLIS);
         producer.start();
         bed.closing((AutoCloseable) producer::shutdown);
     }
@@ -226,6 +228,44 @@ class RemotingPopTest {
                 .containsExactly("paid");
     }
 
+    private static void sendBacklog(String topic, int count) throws Exception {
+        bed.topic(topic, 1, "NORMAL");
+        send(topic, "m", count);
+    }
+
+    /** Describes each message by its body and the number of its earlier deliveries. */
+    private static List<String> deliveries(List<MessageExt> messages) {
+        return messages.stream()
+                .map(it -> new String(it.getBody(), UTF_8) + "/" + it.getReconsumeTimes())
+                .toList();
+    }
+
+    @Test
+    void anUnacknowledgedOrderedBatchReturnsWhole() throws Exception {
+        sendBacklog("unacknowledged", 3);
+
+        assertThat(deliveries(popBatch("unacknowledged", 3, 100, null)))
+                .containsExactly("m0/0", "m1/0", "m2/0");
+        assertThat(deliveries(popBatch("unacknowledged", 3, 100, null)))
+                .containsExactly("m0/1", "m1/1", "m2/1");
+        assertThat(deliveries(popBatch("unacknowledged", 3, 100, null)))
+                .containsExactly("m0/2", "m1/2", "m2/2");
+    }
+
+    @Test
+    void anOrderedBatchReturnsWhenItsLastInvisibleTimeHasPassed() throws Exception {
+        sendBacklog("changed", 4);
+        List<MessageExt> batch = popBatch("changed", 3, LONG_MILLIS, null);
+        assertThat(acknowledge(batch.get(0))).isEqualTo(AckStatus.OK);
+
+        assertThat(change(batch.get(1), 1)).isEqualTo(AckStatus.OK);
+        assertThat(pop("changed", true, 0).getPopStatus()).isEqualTo(PopStatus.POLLING_NOT_FOUND);
+        assertThat(change(batch.get(2), 100)).isEqualTo(AckStatus.OK);
+
+        assertThat(deliveries(popBatch("changed", 3, LONG_MILLIS, null)))
+                .containsExactly("m1/1", "m2/1", "m3/0");
+    }
+
     @Test
     void makingAGroupFifoRepeatsNothing() throws Exception {
         sendWithKeys("switched");
@@ -302,19 +342,42 @@ class RemotingPopTest {
                 UTF_8);
     }
 
+    /** Each topic has its own group, so that one test's backlog does not count in another. */
+    private static String groupOf(String topic) {
+        return topic + "s";
+    }
+
     private static PopResult pop(long waitMillis) throws Exception {
         return pop("single", false, waitMillis);
     }
 
     private static PopResult pop(String topic, boolean ordered, long waitMillis) throws Exception {
+        return pop(header(topic, ordered, waitMillis));
+    }
+
+    /** Pops in order, and waits for messages. */
+    private static List<MessageExt> popBatch(
+            String topic, int size, long invisibleMillis, String attemptId) throws Exception {
+        PopMessageRequestHeader header = header(topic, true, PATIENCE_MILLIS / 2);
+        header.setMaxMsgNums(size);
+        header.setInvisibleTime(invisibleMillis);
+        header.setAttemptId(attemptId);
+        return pop(header).getMsgFoundList();
+    }
+
+    private static PopMessageRequestHeader header(String topic, boolean ordered, long waitMillis) {
         var header = new PopMessageRequestHeader();
-        header.setConsumerGroup("singles");
+        header.setConsumerGroup(groupOf(topic));
         header.setTopic(topic);
         header.setQueueId(-1);
         header.setOrder(ordered);
         header.setMaxMsgNums(ordered ? 1 : 32);
-        header.setInvisibleTime(600_000);
+        header.setInvisibleTime(LONG_MILLIS);
         header.setPollTime(waitMillis);
+        return header;
+    }
+
+    private static PopResult pop(PopMessageRequestHeader header) throws Exception {
         var result = new CompletableFuture<PopResult>();
         api().popMessageAsync(
                         "mortise",
@@ -337,7 +400,7 @@ class RemotingPopTest {
 
     private static AckStatus acknowledge(MessageExt message) throws Exception {
         var header = new AckMessageRequestHeader();
-        header.setConsumerGroup("singles");
+        header.setConsumerGroup(groupOf(message.getTopic()));
         header.setTopic(message.getTopic());
         header.setQueueId(message.getQueueId());
         header.setOffset(message.getQueueOffset());
@@ -349,8 +412,8 @@ class RemotingPopTest {
 
     private static AckStatus change(MessageExt message, long millis) throws Exception {
         var header = new ChangeInvisibleTimeRequestHeader();
-        header.setConsumerGroup("singles");
-        header.setTopic("single");
+        header.setConsumerGroup(groupOf(message.getTopic()));
+        header.setTopic(message.getTopic());
         header.setQueueId(message.getQueueId());
         header.setOffset(message.getQueueOffset());
         header.setExtraInfo(message.getProperty("POP_CK"));

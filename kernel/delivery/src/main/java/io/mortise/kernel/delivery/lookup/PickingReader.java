@@ -24,6 +24,14 @@ public final class PickingReader implements LogCursor.Reader {
         /** Returns the first wanted offset at or after {@code from}, or -1 if there is none. */
         long wanted(long from);
 
+        /**
+         * Returns the offset that is likely to be wanted once the record at {@code offset} has been
+         * taken, or -1. This determines only the size of a read.
+         */
+        default long likelyAfter(long offset) {
+            return wanted(offset + 1);
+        }
+
         /** Returns true if a wanted record is offered even if its transaction was aborted. */
         default boolean wantsAborted() {
             return false;
@@ -113,7 +121,7 @@ public final class PickingReader implements LogCursor.Reader {
         if (next < 0) {
             return false;
         }
-        int bytes = LogReader.stepBytes(next, picker.wanted(next + 1), stepBytes);
+        int bytes = LogReader.stepBytes(next, picker.likelyAfter(next), stepBytes);
         FetchedBatches batches = cursor.read(next, bytes);
         return batches != null && show(batches);
     }

@@ -271,6 +271,18 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
         return hands ? source.next(this, from) : waiting.next(from);
     }
 
+    /**
+     * In key order, a message is wanted only after its predecessor has been taken. It must be in
+     * the same read, because the consumer may lease the predecessor when the run ends, which blocks
+     * the key.
+     */
+    @Override
+    public long likelyAfter(long offset) {
+        return source.queue().options().orderedByKey()
+                ? waiting.next(offset + 1)
+                : wanted(offset + 1);
+    }
+
     @Override
     public boolean take(RecordView record) {
         source.queue().executor().delivery().touched(source.queue().owner());

@@ -66,6 +66,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.InetAddress;
 import java.net.Socket;
@@ -393,6 +395,26 @@ class MethodsTest {
         for (int i = 0; i < 2; i++) {
             assertThat(bodies(client.receive(request))).containsExactly("x");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepeatedPollOfAFifoGroupGetsTheSameMessages(boolean autoRenew) throws Exception {
+        String name = "same-" + autoRenew;
+        bed.topic(name, 1, "NORMAL");
+        bed.group(name, true, 16);
+        client.send(message(name, "first"));
+        var request = poll(name, name).setBatchSize(9).setAutoRenew(autoRenew).setAttemptId("same");
+        assertThat(bodies(client.receive(request))).containsExactly("first");
+        client.send(message(name, "second"));
+
+        List<Message> again = connect().receive(request);
+
+        assertThat(bodies(again)).containsExactly("first");
+        assertThat(again.getFirst().getSystemProperties().getDeliveryAttempt()).isOne();
+        assertThat(client.acknowledge(name, name, handle(again.getFirst())).getStatus().getCode())
+                .isEqualTo(Code.OK);
+        assertThat(bodies(client.receive(request))).containsExactly("second");
     }
 
     @Test

@@ -267,6 +267,33 @@ class RemotingPopTest {
     }
 
     @Test
+    void aRepeatedAttemptIdReturnsTheSameMessages() throws Exception {
+        sendBacklog("repeated", 3);
+        assertThat(deliveries(popBatch("repeated", 2, LONG_MILLIS, "a")))
+                .containsExactly("m0/0", "m1/0");
+        assertThat(pop("repeated", true, 0).getPopStatus()).isEqualTo(PopStatus.POLLING_NOT_FOUND);
+
+        List<MessageExt> again = popBatch("repeated", 3, LONG_MILLIS, "a");
+        assertThat(deliveries(again)).containsExactly("m0/0", "m1/0");
+
+        assertThat(acknowledge(again.get(0))).isEqualTo(AckStatus.OK);
+        assertThat(deliveries(popBatch("repeated", 3, LONG_MILLIS, "a"))).containsExactly("m1/0");
+        assertThat(acknowledge(again.get(1))).isEqualTo(AckStatus.OK);
+        assertThat(deliveries(popBatch("repeated", 3, LONG_MILLIS, "a"))).containsExactly("m2/0");
+    }
+
+    @Test
+    void aRepeatedAttemptKeepsTheOrderIfItCannotGetTheSameMessages() throws Exception {
+        sendBacklog("partly", 2);
+        List<MessageExt> batch = popBatch("partly", 2, LONG_MILLIS, "a");
+        assertThat(change(batch.getFirst(), 0)).isEqualTo(AckStatus.OK);
+
+        assertThat(deliveries(popBatch("partly", 2, LONG_MILLIS, "a")))
+                .containsExactly("m0/1", "m1/0");
+        assertThat(deliveries(popBatch("partly", 1, LONG_MILLIS, "a"))).containsExactly("m0/1");
+    }
+
+    @Test
     void makingAGroupFifoRepeatsNothing() throws Exception {
         sendWithKeys("switched");
         var consumer = bed.simple("switching", "switched");

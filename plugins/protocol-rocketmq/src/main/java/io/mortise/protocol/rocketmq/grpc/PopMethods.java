@@ -70,12 +70,12 @@ record PopMethods(Services services, RequestResolver lookups, PopQueues pop) {
                         (messages, refusal) ->
                                 answer(request, receive.topic(), topic, messages, refusal));
         if (receive.autoRenew()) {
-            poll.heldBy(request.session().holder(), receive.attemptId());
+            poll.heldBy(request.session().holder());
         } else {
             poll.invisibleFor(receive.invisibleMillis());
         }
         request.call().onEnd(poll::cancel);
-        pop.poll(group, topic, false, poll);
+        pop.poll(group, topic, false, poll.attempt(receive.attemptId()));
     }
 
     /**

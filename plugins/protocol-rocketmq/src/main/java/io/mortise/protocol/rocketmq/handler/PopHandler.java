@@ -75,6 +75,7 @@ final class PopHandler {
                         fields.number("pollTime", 0),
                         waiting);
         waiting.open = request.connection().whileOpen(poll::giveUp);
+        poll.attempt(fields.text("attemptId", ""));
         request.forgetCommand();
         queues.poll(
                 group,

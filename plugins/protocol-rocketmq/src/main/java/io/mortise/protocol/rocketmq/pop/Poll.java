@@ -83,14 +83,17 @@ public final class Poll {
         return this;
     }
 
-    /**
-     * Keeps the polled messages invisible while the client is connected.
-     *
-     * @param id the attempt id, which repeats that of the previous poll if the client missed its
-     *     response; may be empty
-     */
-    public Poll heldBy(LeaseRenewer client, String id) {
+    /** Keeps the polled messages invisible while the client is connected. */
+    public Poll heldBy(LeaseRenewer client) {
         holder = client;
+        return this;
+    }
+
+    /**
+     * Sets the attempt id, which repeats that of an earlier poll if the client missed its response.
+     * It may be empty.
+     */
+    public Poll attempt(String id) {
         attemptId = id;
         return this;
     }
@@ -121,6 +124,11 @@ public final class Poll {
         return bytes;
     }
 
+    /** Returns the duration for which its messages are leased. */
+    long leaseMillis() {
+        return holder == null ? invisibleMillis : LeaseRenewer.LEASE_MILLIS;
+    }
+
     boolean done() {
         return done;
     }
@@ -130,10 +138,9 @@ public final class Poll {
         return bytes < MAX_BYTES ? batchSize - messages.size() : 0;
     }
 
-    void add(Popped message, long tag) {
+    void add(Popped message) {
         timeout.cancel(false); // The poll now waits only for its leases to become durable.
         messages.add(message);
-        tags.add(tag);
         bytes += message.message().body().length;
     }
 

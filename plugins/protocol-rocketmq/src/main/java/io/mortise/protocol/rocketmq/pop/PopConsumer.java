@@ -124,8 +124,8 @@ final class PopConsumer implements QueueListener {
                         MessageMapping.message(stored),
                         stored.timestampMillis(),
                         delivery.returns(),
-                        receipt),
-                delivery.tag());
+                        receipt));
+        poll.tags.add(delivery.tag());
         wanted += poll.room();
         if (poll.room() == 0) {
             filled.add(polls.remove());
@@ -152,8 +152,7 @@ final class PopConsumer implements QueueListener {
      * receipts survive a crash.
      */
     private void lease(Poll poll) {
-        long millis = poll.holder == null ? poll.invisibleMillis : LeaseRenewer.LEASE_MILLIS;
-        poll.tags.forEach(tag -> consumer.lease(tag, poll.popMillis, millis));
+        poll.tags.forEach(tag -> consumer.lease(tag, poll.popMillis, poll.leaseMillis()));
         queue.answerAfter(consumer.settled(), poll);
     }
 

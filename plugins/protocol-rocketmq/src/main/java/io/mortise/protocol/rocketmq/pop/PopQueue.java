@@ -3,6 +3,7 @@
 package io.mortise.protocol.rocketmq.pop;
 
 import io.mortise.protocol.rocketmq.core.GroupId;
+import io.mortise.protocol.rocketmq.core.Refusals;
 import io.mortise.protocol.rocketmq.core.Services;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Topic;
@@ -12,9 +13,12 @@ import io.mortise.spi.queue.TopicQueue;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.util.concurrent.EventExecutor;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -27,15 +31,13 @@ final class PopQueue {
     /** How long after an ordered poll the group's other polls are also ordered. */
     private static final long ORDERED_MILLIS = 2 * Poll.MAX_WAIT_MILLIS;
 
-    private record Place(int partition, long offset) {}
-
     private final Services services;
     private final GroupId group;
     private final Topic topic;
     private final TopicQueue kernel;
 
     /** The messages whose leases are renewed for push consumers. Guarded by this object. */
-    private final Map<Place, LeaseRenewer.Held> held = new HashMap<>();
+    private final Map<Receipt.Place, LeaseRenewer.Held> held = new HashMap<>();
 
     /** The consumers that unordered polls share, one for each event loop. */
     private final Map<EventExecutor, PopConsumer> shared = new ConcurrentHashMap<>();
@@ -43,6 +45,7 @@ final class PopQueue {
     private final Set<PopConsumer> takers = ConcurrentHashMap.newKeySet();
 
     private final Set<Registration> charges = ConcurrentHashMap.newKeySet();
+    private final Attempts attempts = new Attempts();
     private final DeadLetterMover deadLetters;
     private volatile boolean moved = true;
     private volatile boolean closed;
@@ -83,18 +86,85 @@ final class PopQueue {
 
     /** Serves a poll with the group's current options. Must be called on the poll's event loop. */
     void serve(Poll poll, QueueOptions ofGroup) {
-        boolean ordered = configure(poll, ofGroup);
+        poll.ordered = configure(poll, ofGroup);
+        List<Attempts.Delivery> earlier = poll.ordered ? attempts.find(poll.attemptId) : List.of();
+        if (earlier.isEmpty()) {
+            take(poll);
+        } else {
+            repeat(poll, earlier);
+        }
+    }
+
+    /** Lets a poll wait for the queue's next messages. */
+    private void take(Poll poll) {
         if (poll.holder != null) {
             poll.holder.asks(this, poll.attemptId);
         }
         PopConsumer taker =
-                ordered
+                poll.ordered
                         ? newTaker(poll.loop, true)
                         : shared.computeIfAbsent(poll.loop, loop -> newTaker(loop, false));
         taker.serve(poll);
         if (closed) {
             taker.close();
         }
+    }
+
+    /**
+     * Answers a poll with the unsettled messages of the attempt that it repeats. They stay leased,
+     * so no other consumer can take them meanwhile, and the delivery does not count.
+     */
+    private void repeat(Poll poll, List<Attempts.Delivery> earlier) {
+        poll.popMillis = Math.max(nowMillis(), earlier.getFirst().receipt().popMillis());
+        renewForRepetition(poll, earlier)
+                .thenCompose(leased -> RepeatedPoll.read(services, topic, poll, leased))
+                .whenCompleteAsync(
+                        (messages, failure) -> {
+                            if (failure != null) {
+                                poll.complete(Refusals.of(failure));
+                            } else if (!messages.isEmpty()) {
+                                messages.forEach(poll::add);
+                                answer(poll);
+                            } else if (!poll.done()) {
+                                take(poll);
+                            }
+                        },
+                        poll.loop);
+    }
+
+    /**
+     * Renews the leases of an attempt and returns the deliveries to repeat. If one of its messages
+     * is visible again, the others must not overtake it, so they return to the queue instead. They
+     * also do if the poll has no room for all of them.
+     */
+    private CompletionStage<List<Attempts.Delivery>> renewForRepetition(
+            Poll poll, List<Attempts.Delivery> earlier) {
+        Map<Attempts.Delivery, QueueLease.Result> results = new HashMap<>();
+        List<CompletableFuture<?>> renewals = new ArrayList<>();
+        for (Attempts.Delivery each : earlier) {
+            stopRenewing(each.receipt());
+            renewals.add(
+                    kernel.renewLease(each.receipt().lease(), poll.leaseMillis(), poll.loop)
+                            .thenAcceptAsync(result -> results.put(each, result), poll.loop)
+                            .toCompletableFuture());
+        }
+        return CompletableFuture.allOf(renewals.toArray(CompletableFuture<?>[]::new))
+                .thenApply(
+                        _ -> {
+                            List<Attempts.Delivery> leased =
+                                    earlier.stream()
+                                            .filter(
+                                                    it ->
+                                                            results.get(it)
+                                                                    == QueueLease.Result.APPLIED)
+                                            .toList();
+                            if (results.containsValue(QueueLease.Result.EXPIRED)
+                                    || leased.size() > poll.room()) {
+                                leased.forEach(it -> returnUndelivered(it.receipt()));
+                                return List.of();
+                            }
+                            return leased;
+                        });
     }
 
     /** Applies the group's options to the kernel's queue; returns true if it is ordered. */
@@ -150,6 +220,9 @@ final class PopQueue {
         if (poll.holder != null) {
             poll.holder.answered(this, poll.attemptId, poll.messages);
         }
+        if (poll.ordered) {
+            attempts.add(poll.attemptId, poll.messages);
+        }
         services.statistics().delivered(group, topic, poll.messages.size(), poll.bytes());
         poll.complete(null);
     }
@@ -159,7 +232,7 @@ final class PopQueue {
     }
 
     synchronized void hold(LeaseRenewer.Held message) {
-        LeaseRenewer.Held earlier = held.put(place(message.receipt()), message);
+        LeaseRenewer.Held earlier = held.put(message.receipt().place(), message);
         if (earlier != null && !earlier.equals(message)) {
             earlier.holder().drop(earlier);
         }
@@ -173,7 +246,7 @@ final class PopQueue {
         Receipt receipt = message.receipt();
         if (gone() || nowMillis() - receipt.popMillis() >= LeaseRenewer.MAX_HELD_MILLIS) {
             stopRenewing(receipt);
-        } else if (message.equals(held.get(place(receipt)))) {
+        } else if (message.equals(held.get(receipt.place()))) {
             kernel.renewLease(receipt.lease(), LeaseRenewer.LEASE_MILLIS, Runnable::run);
         }
     }
@@ -196,11 +269,11 @@ final class PopQueue {
 
     /** Returns true if the receipt's lease was being renewed. */
     private synchronized boolean stopRenewing(Receipt receipt) {
-        LeaseRenewer.Held message = held.get(place(receipt));
+        LeaseRenewer.Held message = held.get(receipt.place());
         if (message == null || receipt.popMillis() < message.receipt().popMillis()) {
             return false;
         }
-        held.remove(place(receipt));
+        held.remove(receipt.place());
         message.holder().drop(message);
         return true;
     }
@@ -213,6 +286,7 @@ final class PopQueue {
     /** See {@link PopQueues#acknowledge}. */
     CompletionStage<Boolean> settle(Receipt receipt, QueueLease.Outcome outcome, Executor loop) {
         stopRenewing(receipt);
+        attempts.remove(receipt);
         // Within the invisible time, only an earlier request with the same receipt can have settled
         // the message.
         boolean inTime = nowMillis() - receipt.popMillis() < receipt.invisibleMillis();
@@ -230,10 +304,6 @@ final class PopQueue {
         stopRenewing(receipt);
         return kernel.renewLease(receipt.lease(), millis, loop)
                 .thenApply(QueueLease.Result.APPLIED::equals);
-    }
-
-    private static Place place(Receipt receipt) {
-        return new Place(receipt.partition(), receipt.offset());
     }
 
     /**

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param invisibleMillis the invisible time, counted from {@code popMillis}
  */
 public record Receipt(int partition, long offset, long popMillis, long invisibleMillis) {
+    /** Identifies a message within its topic. */
+    record Place(int partition, long offset) {}
+
     /** Parses a {@link #handle}, or returns null if it is malformed. */
     public static @Nullable Receipt parse(String handle) {
         String[] parts = handle.split(" ", 5);
@@ -33,6 +36,10 @@ public record Receipt(int partition, long offset, long popMillis, long invisible
     /** Encodes this receipt as a gRPC receipt handle. */
     public String handle() {
         return partition + " " + offset + " " + popMillis + " " + invisibleMillis;
+    }
+
+    Place place() {
+        return new Place(partition, offset);
     }
 
     QueueLease lease() {

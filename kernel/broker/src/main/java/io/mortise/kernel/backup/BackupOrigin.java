@@ -4,18 +4,18 @@ package io.mortise.kernel.backup;
 
 import java.nio.ByteBuffer;
 
-/**
- * Identifies the origin of a backup.
- *
- * @param createdMillis when the backup was started
- * @param version the Mortise version that created it
- */
-public record BackupOrigin(long createdMillis, int nodeId, String clusterId, String version) {
+/** Identifies the origin of a backup. */
+@SuppressWarnings("deprecation") // Applications compiled against 0.4.0 use it as a BackupAbout.
+public final class BackupOrigin extends BackupAbout {
+    public BackupOrigin(long createdMillis, int nodeId, String clusterId, String version) {
+        super(createdMillis, nodeId, clusterId, version);
+    }
+
     ByteBuffer encode() {
-        byte[] cluster = BackupFormat.bytes(clusterId);
-        byte[] made = BackupFormat.bytes(version);
+        byte[] cluster = BackupFormat.bytes(clusterId());
+        byte[] made = BackupFormat.bytes(version());
         ByteBuffer target = ByteBuffer.allocate(16 + cluster.length + made.length);
-        target.putLong(createdMillis).putInt(nodeId);
+        target.putLong(createdMillis()).putInt(nodeId());
         BackupFormat.put(target, cluster);
         BackupFormat.put(target, made);
         return target.flip();

@@ -92,6 +92,47 @@ public record BrokerConfig(
                 null);
     }
 
+    /**
+     * The constructor of 0.4.0, which uses the defaults of all later settings.
+     *
+     * @deprecated use a constructor with {@code heldMessages} and {@code usersFileMode}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester") // The defaults are not public.
+    public BrokerConfig(
+            int nodeId,
+            int eventLoops,
+            Map<String, ListenerConfig> listeners,
+            TopicPolicy topics,
+            LogsConfig logs,
+            Map<String, PluginSection> plugins,
+            ConnectorsConfig connectors,
+            MonitoringConfig monitoring,
+            MetadataConfig metadata,
+            boolean anonymous,
+            String anonymousWhere,
+            boolean requireSignedPlugins,
+            String stateIndex,
+            String stateIndexWhere) {
+        this(
+                nodeId,
+                eventLoops,
+                listeners,
+                topics,
+                HeldMessagesConfig.DEFAULT,
+                logs,
+                plugins,
+                connectors,
+                monitoring,
+                metadata,
+                anonymous,
+                anonymousWhere,
+                UsersFileMode.ADDITIVE,
+                requireSignedPlugins,
+                stateIndex,
+                stateIndexWhere);
+    }
+
     /** Returns the configuration that applies when there is no file. */
     public static BrokerConfig defaults() throws ConfigException {
         return BrokerConfigReader.read("mortise.yaml", "");

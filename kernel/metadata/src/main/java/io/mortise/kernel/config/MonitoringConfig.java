@@ -9,11 +9,22 @@ package io.mortise.kernel.config;
  * @param oldTransactionSeconds the age at which an open transaction raises an alarm
  */
 public record MonitoringConfig(int sysIntervalSeconds, int oldTransactionSeconds) {
+    private static final int OLD_TRANSACTION_SECONDS = 300;
+
+    /** Creates the settings with the default age for old transactions. */
+    public MonitoringConfig(int sysIntervalSeconds) {
+        this(sysIntervalSeconds, OLD_TRANSACTION_SECONDS);
+    }
+
     static MonitoringConfig read(Section section) throws ConfigException {
         var config =
                 new MonitoringConfig(
                         section.integer("sysIntervalSeconds", 10, 0, 86_400),
-                        section.integer("oldTransactionSeconds", 300, 1, Integer.MAX_VALUE));
+                        section.integer(
+                                "oldTransactionSeconds",
+                                OLD_TRANSACTION_SECONDS,
+                                1,
+                                Integer.MAX_VALUE));
         section.done();
         return config;
     }

@@ -215,7 +215,10 @@ final class AlarmsTest {
 
         usableBytes.set(BELOW_THE_RESERVE);
 
-        awaitAlarm("disk-full", data.getFileName() + " is full. Free space");
+        awaitAlarm(
+                "disk-full",
+                data.getFileName()
+                        + " is full, so publishers to its topics are refused. Free space");
         assertThat(get("/health/ready")).doesNotContain(data.getFileName().toString());
         assertThat(get("/api/v1/storage"))
                 .contains("\"full\":true", "\"freeBytes\":" + BELOW_THE_RESERVE);

@@ -314,7 +314,10 @@ public final class LogHost implements AutoCloseable {
     public List<String> fullDisks() {
         return directories().stream()
                 .filter(this::isFull)
-                .map(it -> "the disk of directory " + it.path() + " is full. " + DiskGuard.REMEDY)
+                .map(
+                        it ->
+                                "the disk of directory %s is full, so publishers to its topics are refused. %s"
+                                        .formatted(it.path(), DiskGuard.REMEDY))
                 .toList();
     }
 

@@ -366,6 +366,9 @@ final class AlarmsTest {
             assertThat(get("/health/ready")).doesNotContain("orders");
             assertThat(status("").output()).as("without internal topics").contains("topics    1\n");
 
+            producer.send(new ProducerRecord<>("payments", 0, "k", "v")).get();
+            awaitAlarm("old-transaction", "It holds back 2 partitions in all");
+
             producer.commitTransaction();
             awaitNoAlarm();
         }

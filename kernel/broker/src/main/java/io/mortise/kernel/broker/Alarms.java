@@ -167,10 +167,14 @@ final class Alarms implements AutoCloseable {
     }
 
     private static String describe(OpenTransactions.Oldest open) {
+        String others =
+                open.partitions() == 1
+                        ? ""
+                        : " It holds back %d partitions in all.".formatted(open.partitions());
         return ("a transaction has been open for %d s in %s. Consumers that"
                         + " read committed records see nothing from offset %d on, until it ends or"
-                        + " times out")
-                .formatted(open.age().toSeconds(), open.partition(), open.offset());
+                        + " times out.%s 'mortise transaction list' shows its producer")
+                .formatted(open.age().toSeconds(), open.partition(), open.offset(), others);
     }
 
     private void sampleMemory() {

@@ -30,7 +30,8 @@ export async function anOpenTransaction() {
   await see("No message is visible");
   await screenshot("hidden");
   await follow("Show the transactions");
-  await row("ledger").waitFor();
+  await see(/^slow$/, row("ledger"));
+  await see("till-7 (127.0.0.1)", row("ledger"));
   await accessible();
   await open("overview");
   await see(/old-transaction: .* in topic 'ledger'/);

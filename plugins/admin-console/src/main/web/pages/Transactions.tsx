@@ -5,12 +5,15 @@ import { count, duration } from "../text/format";
 import { Empty, Page } from "../ui/layout";
 import { NameLink } from "../ui/Name";
 import { RemoteList } from "../ui/tables";
-import { Ago } from "../ui/Text";
+import { Ago, Text } from "../ui/Text";
 
 interface Row {
   topic: string;
   partition: number;
   producerId: number;
+  transactionalId: string | null;
+  clientId: string | null;
+  clientHost: string | null;
   firstOffset: number;
   hidden: number;
   lastWrite: number;
@@ -31,6 +34,16 @@ export function Transactions() {
         columns={[
           ["Topic", (it) => <NameLink section="topics" name={it.topic} />, "name"],
           ["Partition", (it) => it.partition, "number"],
+          [
+            "Transactional id",
+            (it) => (it.transactionalId === null ? "–" : <Text value={it.transactionalId} />),
+            "name",
+          ],
+          [
+            "Client",
+            (it) => (it.clientHost === null ? "–" : <Text value={`${it.clientId} (${it.clientHost})`} />),
+            "minor",
+          ],
           ["Producer id", (it) => it.producerId, "number minor"],
           ["Open for", (it) => (it.openSeconds === null ? "–" : duration(it.openSeconds)), "minor"],
           ["Last write", (it) => <Ago millis={it.lastWrite} />, "minor"],

@@ -27,7 +27,9 @@ final class TransactionCommands {
                     "FIRST OFFSET",
                     "HIDDEN",
                     "OPEN SECONDS",
-                    "LAST WRITE");
+                    "LAST WRITE",
+                    "TRANSACTIONAL ID",
+                    "CLIENT");
         }
 
         @Override
@@ -39,7 +41,9 @@ final class TransactionCommands {
                 text(row, "firstOffset"),
                 text(row, "hidden"),
                 orDash(row, "openSeconds"),
-                time(row, "lastWrite")
+                time(row, "lastWrite"),
+                orDash(row, "transactionalId"),
+                orDash(row, "clientId")
             };
         }
     }

@@ -81,7 +81,9 @@ class OperatorViewsTest {
                 "bootstrap.servers",
                 "127.0.0.1:" + api.broker().port("kafka"),
                 "transactional.id",
-                "views");
+                "views",
+                "client.id",
+                "till-7");
     }
 
     private static void publish(String topic, String value) {
@@ -273,7 +275,7 @@ class OperatorViewsTest {
 
             api.await("/transactions", it -> it.at("/transactions/0/openSeconds").isNumber());
             assertThat(api.command(0, "transaction", "list"))
-                    .containsPattern("ledger +0 +\\d+ +1 +2 ");
+                    .containsPattern("ledger +0 +\\d+ +1 +2 .* views +till-7");
             assertThat(api.command(0, "topic", "describe", "ledger"))
                     .contains("2 messages, by open transactions");
             producer.commitTransaction();

@@ -414,6 +414,8 @@ final class ConsoleTest {
                         broker.bootstrap(),
                         "transactional.id",
                         "slow",
+                        "client.id",
+                        "till-7",
                         "transaction.timeout.ms",
                         600_000);
         try (var slow =

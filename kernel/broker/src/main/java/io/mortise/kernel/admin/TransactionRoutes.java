@@ -7,6 +7,8 @@ import io.mortise.kernel.partition.OpenTransactions;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.protocol.ProtocolTransactions;
+import io.mortise.spi.protocol.ProtocolTransactions.Owner;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -14,29 +16,43 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** {@code /transactions}: the open transactions of each partition. */
 public final class TransactionRoutes {
+    private static final long OWNERS_TIMEOUT_SECONDS = 3;
+
     private final Topics topics;
     private final OpenTransactions ages;
+    private final RunningProtocols protocols;
     private final Clock clock;
 
     private record Open(Partition partition, Partition.Producer producer) {}
 
-    private TransactionRoutes(Topics topics, OpenTransactions ages, Clock clock) {
+    private TransactionRoutes(
+            Topics topics, OpenTransactions ages, RunningProtocols protocols, Clock clock) {
         this.topics = topics;
         this.ages = ages;
+        this.protocols = protocols;
         this.clock = clock;
     }
 
     /** Adds the route. */
-    public static void add(AdminRouter router, Topics topics, OpenTransactions ages, Clock clock) {
-        var routes = new TransactionRoutes(topics, ages, clock);
+    public static void add(
+            AdminRouter router,
+            Topics topics,
+            OpenTransactions ages,
+            RunningProtocols protocols,
+            Clock clock) {
+        var routes = new TransactionRoutes(topics, ages, protocols, clock);
         router.route("GET", "/transactions", Right.CHECKED_BY_HANDLER, routes::list);
     }
 
@@ -50,7 +66,8 @@ public final class TransactionRoutes {
         return Math.max(0, highWatermark - partition.lastStableOffset());
     }
 
-    private static Stream<Partition> partitions(Topic topic) {
+    /** Returns the partitions of a topic that this node serves. */
+    static Stream<Partition> partitions(Topic topic) {
         return IntStream.range(0, topic.partitionCount())
                 .mapToObj(topic::partition)
                 .filter(Objects::nonNull);
@@ -64,7 +81,44 @@ public final class TransactionRoutes {
                 partitions(topic).filter(it -> hiddenIn(it) > 0).forEach(it -> offer(it, page));
             }
         }
-        return page.answer("transactions", this::row);
+        Map<Long, Owner> owners = owners(call);
+        return page.answer("transactions", open -> row(open, owners.get(open.producer.id())));
+    }
+
+    /**
+     * Returns the owners that the caller may see, by producer id. A client is shown only to callers
+     * that may list clients.
+     */
+    private Map<Long, Owner> owners(AdminCall call) {
+        Map<Long, Owner> owners = new HashMap<>();
+        for (ProtocolTransactions protocol : protocols.with(ProtocolTransactions.class).values()) {
+            owners.putAll(ownersOrNone(protocol, call));
+        }
+        owners.values()
+                .removeIf(
+                        it ->
+                                !call.allows(
+                                        Operation.DESCRIBE,
+                                        ResourceType.TRANSACTION,
+                                        it.transactionalId()));
+        if (!call.allows(Operation.DESCRIBE, ResourceType.CLUSTER, CallerRights.BROKER)) {
+            owners.replaceAll((_, it) -> new Owner(it.transactionalId(), null, null));
+        }
+        return owners;
+    }
+
+    /** A coordinator that is stuck must not keep an operator from seeing the open transactions. */
+    private static Map<Long, Owner> ownersOrNone(ProtocolTransactions protocol, AdminCall call) {
+        try {
+            return protocol.transactionOwners(call.tenant())
+                    .toCompletableFuture()
+                    .get(OWNERS_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException | ExecutionException unavailable) {
+            return Map.of();
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return Map.of();
+        }
     }
 
     private static void offer(Partition partition, Page<Open> page) {
@@ -79,7 +133,7 @@ public final class TransactionRoutes {
         }
     }
 
-    private Object row(Open open) {
+    private Object row(Open open, @Nullable Owner owner) {
         Partition partition = open.partition;
         long start = open.producer.transactionStartOffset();
         Duration age = ages.age(partition, start, clock.nanoTime());
@@ -88,6 +142,9 @@ public final class TransactionRoutes {
         row.put("partition", partition.index());
         row.put("producerId", open.producer.id());
         row.put("producerEpoch", open.producer.epoch());
+        row.put("transactionalId", owner == null ? null : owner.transactionalId());
+        row.put("clientId", owner == null ? null : owner.clientId());
+        row.put("clientHost", owner == null ? null : owner.host());
         row.put("firstOffset", start);
         row.put("hidden", Math.max(0, partition.highWatermark() - start));
         row.put("lastWrite", open.producer.lastUseMillis());

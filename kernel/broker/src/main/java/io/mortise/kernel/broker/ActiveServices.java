@@ -318,7 +318,7 @@ final class ActiveServices {
         topics.checkDeletionsWith(dependents::requireNone);
         TopicRoutes.add(admin, topics, protocols, topic -> dependents.forceDelete(topics, topic));
         TopicConsumerRoutes.add(admin, topics, queues, sessions.directory(), listeners, protocols);
-        TransactionRoutes.add(admin, topics, node.openTransactions(), clock);
+        TransactionRoutes.add(admin, topics, node.openTransactions(), protocols, clock);
         DelayedRoutes.add(admin, topics, held.directory());
         RetainedRoutes.add(admin, sessions.retainedDirectory());
         ExchangeRoutes.add(admin, protocols);

@@ -2033,12 +2033,15 @@ components:
         backlog: {type: [integer, 'null'], format: int64, description: 'The number of this topic''s messages that the consumer has not finished, or null if unknown'}
     Transaction:
       type: object
-      required: [topic, partition, producerId, producerEpoch, firstOffset, hidden, lastWrite, openSeconds]
+      required: [topic, partition, producerId, producerEpoch, transactionalId, clientId, clientHost, firstOffset, hidden, lastWrite, openSeconds]
       properties:
         topic: {type: string}
         partition: {type: integer}
         producerId: {type: integer, format: int64}
         producerEpoch: {type: integer}
+        transactionalId: {type: [string, 'null'], description: 'Null for the broker''s own transactions, such as those of connectors, and if the caller may not describe the id'}
+        clientId: {type: [string, 'null'], description: 'The client that last wrote in the transaction. Null if `transactionalId` is null, if none has written since a restart, or if the caller may not list clients'}
+        clientHost: {type: [string, 'null'], description: The address of that client}
         firstOffset: {type: integer, format: int64}
         hidden: {type: integer, format: int64, description: The number of offsets from the transaction's first offset to the end of the partition}
         lastWrite: {type: integer, format: int64, description: Milliseconds since the Unix epoch}

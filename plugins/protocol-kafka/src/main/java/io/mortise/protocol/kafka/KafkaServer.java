@@ -32,6 +32,7 @@ import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.ProtocolTransactions;
 import io.mortise.spi.protocol.TopicNaming;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.ChannelOption;
@@ -46,7 +47,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** The running Kafka plugin, which owns the listener, the connections and the coordinators. */
-final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
+final class KafkaServer
+        implements Protocol, ConsumerGroupChanges, ProtocolTransactions, TopicNaming {
     private static final int DEFAULT_PORT = 9092;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
 
@@ -185,6 +187,11 @@ final class KafkaServer implements Protocol, ConsumerGroupChanges, TopicNaming {
     @Override
     public CompletionStage<Void> deleteGroup(TenantId tenant, String name) {
         return changes.delete(tenant, name);
+    }
+
+    @Override
+    public CompletionStage<Map<Long, Owner>> transactionOwners(TenantId tenant) {
+        return transactions.owners(tenant);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Topics.TopicListener;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.ProtocolTransactions.Owner;
 
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,14 @@ public final class TransactionCoordinators implements AutoCloseable {
     /** Returns true if the tenant has ever had a transactional producer. */
     public boolean exists(TenantId tenant) {
         return context.broker().topics().find(tenant, STATE_TOPIC) != null;
+    }
+
+    /** Returns the owners of a tenant's unfinished transactions. The future never fails. */
+    public CompletableFuture<Map<Long, Owner>> owners(TenantId tenant) {
+        Transactions transactions = running.get(tenant);
+        return transactions == null
+                ? CompletableFuture.completedFuture(Map.of())
+                : transactions.owners().exceptionally(_ -> Map.of()); // It is loading or stopping.
     }
 
     /**

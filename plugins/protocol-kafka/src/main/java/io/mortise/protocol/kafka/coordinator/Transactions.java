@@ -10,6 +10,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.ProtocolTransactions.Owner;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
@@ -26,6 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -341,6 +343,24 @@ public final class Transactions implements AutoCloseable {
     /** Returns the view that serves DescribeTransactions and ListTransactions. */
     public TransactionListing listing() {
         return new TransactionListing(runtime, clock);
+    }
+
+    /** Returns the owners of the unfinished transactions, by producer id. */
+    CompletableFuture<Map<Long, Owner>> owners() {
+        return runtime.select(state -> !state.topicPartitions().isEmpty())
+                .thenApply(
+                        states -> {
+                            Map<Long, Owner> owners = new HashMap<>();
+                            states.forEach(
+                                    (id, state) -> owners.put(state.producerId(), owner(id)));
+                            return owners;
+                        });
+    }
+
+    private Owner owner(String id) {
+        WriteGate gate = progress.gate(id);
+        Owner writer = gate == null ? null : gate.owner();
+        return writer == null ? new Owner(id, null, null) : writer;
     }
 
     /**

@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.coordinator;
 
 import io.mortise.spi.TopicId;
+import io.mortise.spi.protocol.ProtocolTransactions.Owner;
 
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class WriteGate {
     private final CompletableFuture<Void> drained;
     private int writers;
     private boolean closed;
+    private volatile @Nullable Owner owner;
 
     /**
      * Creates an open gate.
@@ -56,6 +58,16 @@ public final class WriteGate {
     /** Records that a partition has accepted a batch of the transaction. */
     public void markWritten(TopicId topic, int partition) {
         written.add(new Written(topic, partition));
+    }
+
+    /** Records the client that is writing, for the administration. */
+    public void setOwner(Owner writer) {
+        owner = writer;
+    }
+
+    /** Returns the client that wrote last, or null if none has written through this gate. */
+    @Nullable Owner owner() {
+        return owner;
     }
 
     /** Returns true if {@link #markWritten} was called for the partition. */

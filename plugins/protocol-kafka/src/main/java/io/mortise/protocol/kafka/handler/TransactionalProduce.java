@@ -13,6 +13,7 @@ import io.mortise.protocol.kafka.session.Request;
 import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.ProtocolTransactions.Owner;
 import io.mortise.spi.record.BatchHeader;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -145,6 +146,13 @@ final class TransactionalProduce {
     private void append(Admission admission) {
         error = admission.error();
         gate = admission.gate();
+        if (gate != null) {
+            gate.setOwner(
+                    new Owner(
+                            request.message().transactionalId(),
+                            request.header().clientId(),
+                            request.connection().identity().host()));
+        }
         if (request.connection().closed()) {
             leave();
         } else {

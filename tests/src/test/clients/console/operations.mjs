@@ -42,6 +42,13 @@ export async function anOpenTransaction() {
   await screenshot("storage");
 }
 
+/** The topic has one message and its commit marker. */
+export async function aCommittedTransaction() {
+  await open("overview");
+  await see(/^open$/, row("ledger"));
+  await see(/^1$/, row("ledger"));
+}
+
 /** The broker's answers are altered, because this one must stay usable. AlarmsTest raises the real alarms. */
 export async function aBrokerInTrouble(name) {
   const alarms = ["disk-full", "write-failed", "memory-pressure", "plugin-failed"].map((it) => ({

@@ -282,6 +282,9 @@ class OperatorViewsTest {
         }
         api.await("/transactions", it -> it.path("transactions").isEmpty());
         api.await("/topics/ledger", it -> it.path("hiddenByTransactions").asInt() == 0);
+        assertThat(api.get("/topics/ledger").path("messages").asInt())
+                .as("without the marker")
+                .isEqualTo(3);
     }
 
     @Test

@@ -426,6 +426,7 @@ final class ConsoleTest {
             browser.step("anOpenTransaction");
             slow.commitTransaction();
         }
+        browser.step("aCommittedTransaction");
         browser.step("aBrokerInTrouble", NAME);
 
         Mqtt5BlockingClient mqtt = clients.mqtt("keeper");

@@ -3,6 +3,7 @@
 package io.mortise.kernel.admin;
 
 import io.mortise.kernel.metadata.PartitionEntry;
+import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.spi.Reason;
@@ -174,15 +175,26 @@ public final class TopicRoutes {
         for (int i = 0; i < topic.partitionCount(); i++) {
             Partition partition = topic.partition(i);
             if (partition != null) {
-                long offsets = Math.max(0, partition.highWatermark() - partition.logStartOffset());
-                messages += offsets;
+                long count = messagesIn(partition);
+                messages += count;
                 bytes += partition.sizeInBytes();
-                newest = offsets == 0 ? newest : Math.max(newest, partition.maxTimestampMillis());
+                newest = count == 0 ? newest : Math.max(newest, partition.maxTimestampMillis());
             }
         }
         row.put("messages", messages);
         row.put("bytes", bytes);
         row.put("lastTimestamp", newest < 0 ? null : newest);
+    }
+
+    /** Returns the number of offsets in a partition that are not transaction markers. */
+    static long messagesIn(Partition partition) {
+        long start = partition.logStartOffset();
+        long end = Math.max(start, partition.highWatermark());
+        long markers =
+                partition instanceof TransactionalPartition log
+                        ? log.markersBetween(start, end)
+                        : 0;
+        return Math.max(0, end - start - markers);
     }
 
     /** Returns the names under which the clients of each protocol address the topic. */

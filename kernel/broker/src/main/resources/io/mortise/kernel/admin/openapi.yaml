@@ -1876,7 +1876,7 @@ components:
         internal: {type: boolean}
         autoCreated: {type: boolean}
         configs: {$ref: '#/components/schemas/Texts', description: The configs set on the topic. Needs `describe_configs`}
-        messages: {type: integer, format: int64, description: The number of offsets from start to end. A compacted topic contains fewer messages}
+        messages: {type: integer, format: int64, description: 'The number of offsets from start to end, without transaction markers. Records that were aborted or removed by compaction are included. The number of markers is estimated once retention has deleted some of more than 128 in a partition'}
         bytes: {type: integer, format: int64}
         lastTimestamp: {type: [integer, 'null'], format: int64, description: 'The highest record timestamp, in milliseconds since the Unix epoch'}
     TopicDetails:

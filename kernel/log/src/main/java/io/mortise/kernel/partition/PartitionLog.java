@@ -181,6 +181,11 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         return state.abortedTransactions(from, to);
     }
 
+    @Override
+    public long markersBetween(long from, long to) {
+        return state.markersBetween(from, to);
+    }
+
     /** Returns the partition as the cluster sees it, or null on a single node. */
     @Nullable Replica replica() {
         return replica;

@@ -20,6 +20,13 @@ public interface TransactionalPartition extends Partition {
     @Nullable String fullDisk();
 
     /**
+     * Returns the number of transaction markers from {@code from} (inclusive) to {@code to}
+     * (exclusive). If the log has many markers, this is exact only for a range that covers all of
+     * them.
+     */
+    long markersBetween(long from, long to);
+
+    /**
      * Appends the marker that ends a producer's transaction in this partition. In all other
      * respects, behaves like {@link #append}.
      *

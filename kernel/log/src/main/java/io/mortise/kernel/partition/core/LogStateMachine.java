@@ -295,6 +295,10 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return locked(() -> state.transactions().aborted(from, to));
     }
 
+    public long markersBetween(long from, long to) {
+        return locked(() -> state.transactions().markersBetween(from, to));
+    }
+
     public List<Producer> producers() {
         return locked(state::producers);
     }

@@ -72,6 +72,7 @@ public record PartitionState(
 
     /** Updates the state with the transaction marker at {@code offset}. */
     public void remember(TransactionMarker marker, long offset, long nowMillis) {
+        transactions.addMarker(offset);
         long began = producers.remember(marker, nowMillis);
         if (began != ProducerState.NONE_OPEN) {
             transactions.end(marker.producerId(), began, offset, marker.commit());

@@ -27,6 +27,8 @@ public final class Transactions {
     /** The aborted transactions, ordered by marker offset. */
     private List<Aborted> aborted = new ArrayList<>();
 
+    private final MarkerCounts markers = new MarkerCounts();
+
     private record Aborted(long producerId, long firstOffset, long markerOffset) {}
 
     /** Opens a transaction at the producer's first record since its last marker. */
@@ -41,6 +43,16 @@ public final class Transactions {
         if (!commit) {
             aborted.add(new Aborted(producerId, firstOffset, markerOffset));
         }
+    }
+
+    /** Counts a marker, whether or not it ends a transaction in this partition. */
+    void addMarker(long offset) {
+        markers.add(offset);
+    }
+
+    /** See {@link MarkerCounts#between}. */
+    public long markersBetween(long from, long to) {
+        return markers.between(from, to);
     }
 
     void forgetOpen() {
@@ -97,23 +109,28 @@ public final class Transactions {
                 && aborted.removeIf(one -> markerOffsets.contains(one.markerOffset()));
     }
 
-    /** Removes the aborted transactions whose markers are below {@code offset}. */
+    /** Forgets the markers below {@code offset}, and the transactions that they aborted. */
     public void advanceStart(long offset) {
+        markers.advanceStart(offset);
         if (!aborted.isEmpty()) {
             aborted.removeIf(one -> one.markerOffset() < offset);
         }
     }
 
     int encodedBytes() {
-        return Integer.BYTES + aborted.size() * ENCODED_BYTES;
+        return Integer.BYTES + aborted.size() * ENCODED_BYTES + markers.encodedBytes();
     }
 
-    /** Encodes the aborted transactions. Open transactions are stored with the producer state. */
+    /**
+     * Encodes the aborted transactions and the marker counts. Open transactions are stored with the
+     * producer state.
+     */
     void encode(ByteBuffer target) {
         target.putInt(aborted.size());
         for (Aborted one : aborted) {
             target.putLong(one.producerId()).putLong(one.firstOffset()).putLong(one.markerOffset());
         }
+        markers.encode(target);
     }
 
     static Transactions decode(ByteBuffer source) {
@@ -124,6 +141,7 @@ public final class Transactions {
             transactions.aborted.add(
                     new Aborted(source.getLong(), source.getLong(), source.getLong()));
         }
+        transactions.markers.decode(source);
         return transactions;
     }
 }

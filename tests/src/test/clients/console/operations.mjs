@@ -49,6 +49,15 @@ export async function aCommittedTransaction() {
   await see(/^1$/, row("ledger"));
 }
 
+export async function aStream() {
+  await open("queues");
+  await see(/^12$/, row("journal"));
+  await follow("journal");
+  await see(/^12$/);
+  await follow("Show the messages");
+  await see("entry 11");
+}
+
 /** The broker's answers are altered, because this one must stay usable. AlarmsTest raises the real alarms. */
 export async function aBrokerInTrouble(name) {
   const alarms = ["disk-full", "write-failed", "memory-pressure", "plugin-failed"].map((it) => ({

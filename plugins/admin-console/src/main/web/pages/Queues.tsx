@@ -21,6 +21,7 @@ interface Row {
   name: string;
   durable: boolean;
   sharedSubscription: boolean;
+  streamTopic: string | null;
   ready: number;
   unacknowledged: number;
   delayed: number;
@@ -63,6 +64,7 @@ export function Queues() {
                 </a>{" "}
                 {!it.durable && <Badge>transient</Badge>}
                 {it.sharedSubscription && <Badge>shared subscription</Badge>}
+                {it.streamTopic && <Badge>stream</Badge>}
               </>
             ),
             "name",
@@ -100,7 +102,7 @@ export function Queue({ name }: { name: string }) {
         return `Purged ${plural(purged, "message")}`;
       },
     );
-  const actions = loaded.data && actsAs("operator") && (
+  const actions = loaded.data && !loaded.data.streamTopic && actsAs("operator") && (
     <>
       <button class="danger" onClick={purge}>
         Purge
@@ -135,7 +137,7 @@ export function Queue({ name }: { name: string }) {
               }
             >
               <Await loaded={first}>
-                {() => <MessageTable messages={messages} empty={<Empty title="No message is ready" />} />}
+                {() => <MessageTable messages={messages} empty={<NothingToShow streamTopic={queue.streamTopic} />} />}
               </Await>
             </Card>
             <Card title="Definition">
@@ -162,6 +164,17 @@ export function Queue({ name }: { name: string }) {
         )}
       </Await>
     </Page>
+  );
+}
+
+function NothingToShow({ streamTopic }: { streamTopic: string | null }) {
+  if (!streamTopic) return <Empty title="No message is ready" />;
+  return (
+    <Empty title="A stream keeps its messages in a topic">
+      <p>
+        <a href={href("topics", streamTopic)}>Show the messages</a>
+      </p>
+    </Empty>
   );
 }
 

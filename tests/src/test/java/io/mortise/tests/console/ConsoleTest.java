@@ -427,6 +427,15 @@ final class ConsoleTest {
             slow.commitTransaction();
         }
         browser.step("aCommittedTransaction");
+        try (var channel = clients.amqp("streamer")) {
+            channel.queueDeclare("journal", true, false, false, Map.of("x-queue-type", "stream"));
+            channel.confirmSelect();
+            for (int i = 0; i < 12; i++) {
+                channel.basicPublish("", "journal", null, bytes("entry " + i));
+            }
+            channel.waitForConfirmsOrDie();
+        }
+        browser.step("aStream");
         browser.step("aBrokerInTrouble", NAME);
 
         Mqtt5BlockingClient mqtt = clients.mqtt("keeper");

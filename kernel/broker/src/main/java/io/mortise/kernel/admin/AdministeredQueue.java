@@ -71,13 +71,7 @@ record AdministeredQueue(
 
     /** Returns true if the topic is the log of that stream. */
     static boolean isStreamOver(NamedQueue queue, Topic topic, RunningProtocols protocols) {
-        return protocols.with(ProtocolQueues.class).values().stream()
-                .anyMatch(
-                        it ->
-                                topic.name()
-                                        .equals(
-                                                it.topicOfQueue(
-                                                        topic.tenant(), queue.spec().name())));
+        return topic.name().equals(protocols.topicOfQueue(topic.tenant(), queue.spec().name()));
     }
 
     /** Returns the counts of a queue, or null if it has been deleted. Blocks. */

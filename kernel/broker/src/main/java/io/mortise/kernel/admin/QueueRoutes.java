@@ -6,6 +6,9 @@ import io.mortise.kernel.delivery.lookup.MessageBrowser;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueCounts;
 import io.mortise.spi.security.Operation;
@@ -24,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class QueueRoutes {
     private final QueueRegistry queues;
+    private final Topics topics;
     private final MessageBrowser browser;
     private final RunningProtocols protocols;
 
@@ -32,8 +36,13 @@ public final class QueueRoutes {
      */
     private final Set<Queue> replaying = ConcurrentHashMap.newKeySet();
 
-    private QueueRoutes(QueueRegistry queues, MessageBrowser browser, RunningProtocols protocols) {
+    private QueueRoutes(
+            QueueRegistry queues,
+            Topics topics,
+            MessageBrowser browser,
+            RunningProtocols protocols) {
         this.queues = queues;
+        this.topics = topics;
         this.browser = browser;
         this.protocols = protocols;
     }
@@ -42,9 +51,10 @@ public final class QueueRoutes {
     public static void add(
             AdminRouter router,
             QueueRegistry queues,
+            Topics topics,
             MessageBrowser browser,
             RunningProtocols protocols) {
-        var routes = new QueueRoutes(queues, browser, protocols);
+        var routes = new QueueRoutes(queues, topics, browser, protocols);
         Right judged = Right.CHECKED_BY_HANDLER;
         router.route("GET", "/queues", judged, routes::list);
         router.route("GET", "/queues/{name}", judged, routes::details);
@@ -118,25 +128,36 @@ public final class QueueRoutes {
                 page.offer(name, queue);
             }
         }
-        return page.answer("queues", QueueRoutes::row);
+        return page.answer("queues", this::row);
     }
 
-    private static @Nullable Object row(Queue queue) {
+    private @Nullable Object row(Queue queue) {
         QueueCounts counts = AdministeredQueue.counts(queue);
         return counts == null ? null : row(queue, counts);
     }
 
-    private static Map<String, Object> row(Queue queue, QueueCounts counts) {
+    private Map<String, Object> row(Queue queue, QueueCounts counts) {
+        TenantId tenant = queue.spec().tenant();
+        String streamTopic = protocols.topicOfQueue(tenant, queue.spec().name());
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", queue.spec().name());
         row.put("durable", queue.spec().durable());
         row.put("sharedSubscription", AdministeredQueue.isShared(queue.spec().name()));
-        row.put("ready", counts.ready());
+        row.put("streamTopic", streamTopic);
+        row.put("ready", streamTopic == null ? counts.ready() : streamSize(tenant, streamTopic));
         row.put("unacknowledged", counts.inFlight());
         row.put("delayed", counts.delayed());
         row.put("dead", counts.dead());
         row.put("consumers", counts.consumers());
         row.put("oldest", counts.oldestMillis());
         return row;
+    }
+
+    /** Counts the messages in the log of a stream, whose queue is always empty. */
+    private long streamSize(TenantId tenant, String name) {
+        Topic topic = topics.find(tenant, name);
+        return topic == null
+                ? 0
+                : TransactionRoutes.partitions(topic).mapToLong(TopicRoutes::messagesIn).sum();
     }
 }

@@ -9,6 +9,7 @@ import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ConsumerGroups.Group;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolExchanges;
+import io.mortise.spi.protocol.ProtocolQueues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,17 @@ public final class RunningProtocols {
             TopicSpec spec = protocol.exchangeTopic(tenant, topic);
             if (spec != null) {
                 return spec;
+            }
+        }
+        return null;
+    }
+
+    /** See {@link ProtocolQueues#topicOfQueue}. */
+    @Nullable String topicOfQueue(TenantId tenant, String queue) {
+        for (ProtocolQueues protocol : with(ProtocolQueues.class).values()) {
+            String topic = protocol.topicOfQueue(tenant, queue);
+            if (topic != null) {
+                return topic;
             }
         }
         return null;

@@ -326,7 +326,7 @@ final class ActiveServices {
         ClientRoutes.add(admin, listeners, sessions.directory());
         SessionRoutes.add(admin, sessions.directory(), queues);
         GroupRoutes.add(admin, protocols, topics);
-        QueueRoutes.add(admin, queues, browser, protocols);
+        QueueRoutes.add(admin, queues, topics, browser, protocols);
         int loops = options.config().eventLoops();
         plugins.register(ConnectorActivator.connectors(environment, connectors, options.data()));
         plugins.register(ConnectorActivator.earlierSinks(environment, connectors));

@@ -2007,12 +2007,13 @@ components:
         lag: {type: integer, format: int64, description: The total lag over the partitions in which the group has an offset}
     Queue:
       type: object
-      required: [name, durable, sharedSubscription, ready, unacknowledged, delayed, dead, consumers, oldest]
+      required: [name, durable, sharedSubscription, streamTopic, ready, unacknowledged, delayed, dead, consumers, oldest]
       properties:
         name: {type: string}
         durable: {type: boolean}
         sharedSubscription: {type: boolean, description: 'True for an MQTT shared subscription, whose name is its filter'}
-        ready: {type: integer, format: int64}
+        streamTopic: {type: [string, 'null'], description: 'For an AMQP stream, the topic that holds its messages'}
+        ready: {type: integer, format: int64, description: 'For a stream, the number of messages in its topic'}
         unacknowledged: {type: integer, format: int64}
         delayed: {type: integer, format: int64}
         dead: {type: integer, format: int64, description: The number of dead letters not yet published to the dead-letter exchange}

@@ -106,7 +106,8 @@ class BlockedTest {
     }
 
     /** Files that are written while nobody holds the disk. */
-    private static FileLayer waitingFor(Lock disk, FileLayer files) {
+    /** Returns files whose forces wait for a lock. */
+    static FileLayer waitingFor(Lock disk, FileLayer files) {
         return new ForwardingFileLayer(files) {
             @Override
             protected StorageFile around(StorageFile file) {

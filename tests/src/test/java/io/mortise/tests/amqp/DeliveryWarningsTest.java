@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.logging.Logger;
 
 /** Each difference at the top of the guide for RabbitMQ's users causes a warning in the log. */
@@ -123,6 +124,28 @@ class DeliveryWarningsTest {
         start(data);
         channel.basicReject(channel.basicGet("older", false).getEnvelope().getDeliveryTag(), false);
         awaitWarning("'older' in vhost '/' forwards a dead letter from before the last start");
+    }
+
+    @Test
+    void tooManyWaitingDeadLettersAreReported() throws Exception {
+        Logger queues = Logger.getLogger("io.mortise.kernel.queue.core.Dispatcher");
+        queues.setFilter(record -> warnings.add(record.getMessage()));
+        try (Channel consumer = connection.createChannel()) {
+            declare("rejecting", Map.of("x-dead-letter-exchange", "amq.fanout"));
+            int count = 5_000;
+            for (int i = 0; i < count; i++) {
+                publish("", "rejecting", new BasicProperties.Builder(), "letter");
+            }
+            var received = new CountDownLatch(count);
+            consumer.basicConsume("rejecting", false, (_, _) -> received.countDown(), _ -> {});
+            Await.until("all messages", () -> received.getCount() == 0);
+
+            consumer.basicNack(count, true, false);
+
+            awaitWarning("rejecting' leave in the order of publishing");
+        } finally {
+            queues.setFilter(null);
+        }
     }
 
     @Test

@@ -15,11 +15,18 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.testing.Await;
+
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,9 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** The same messages in AMQP, MQTT and Kafka (docs/mapping.md). */
 class OtherProtocolsTest {
@@ -119,11 +128,80 @@ class OtherProtocolsTest {
         }
     }
 
+    @Test
+    void aKafkaRecordFromTheFutureDoesNotReorderABacklog() throws Exception {
+        try (Connection connection = broker.connect();
+                var producer =
+                        new KafkaProducer<>(
+                                Map.<String, Object>of("bootstrap.servers", kafka()),
+                                new StringSerializer(),
+                                new StringSerializer())) {
+            broker.broker()
+                    .broker()
+                    .topics()
+                    .create(new TopicSpec(TenantId.DEFAULT, "skewed", 4, Map.of(), false))
+                    .toCompletableFuture()
+                    .join();
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            String queue = channel.queueDeclare().getQueue();
+            channel.queueBind(queue, "amq.topic", "skewed.#");
+            producer.partitionsFor("skewed");
+            long future = System.currentTimeMillis() + 1_000;
+            producer.send(new ProducerRecord<>("skewed", 0, future, "kafka", "kafka")).get();
+            List<String> sent = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+            for (String body : sent) {
+                channel.basicPublish("amq.topic", "skewed." + body, null, body.getBytes(UTF_8));
+            }
+            channel.waitForConfirmsOrDie(10_000);
+            Await.until("the record's time", () -> System.currentTimeMillis() > future);
+
+            List<String> received = new ArrayList<>();
+            for (int i = 0; i <= sent.size(); i++) {
+                received.add(new String(channel.basicGet(queue, true).getBody(), UTF_8));
+            }
+
+            assertThat(received).containsSubsequence(sent);
+        }
+    }
+
+    @Test
+    void librdkafkaReadsEveryRecordOfABurstAsCreateTime() throws Exception {
+        try (Connection connection = broker.connect()) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            String queue = channel.queueDeclare().getQueue();
+            List<String> topics = List.of("even", "odd");
+            for (String topic : topics) {
+                channel.queueBind(queue, "amq.topic", topic + ".#");
+            }
+            for (int i = 0; i < 2_000; i++) {
+                channel.basicPublish("amq.topic", topics.get(i % 2) + ".x", null, new byte[1]);
+            }
+            channel.waitForConfirmsOrDie(20_000);
+
+            Process kcat =
+                    new ProcessBuilder(
+                                    "kcat", "-b", kafka(), "-C", "-t", "odd", "-c", "1000", "-e",
+                                    "-q", "-J")
+                            .redirectError(ProcessBuilder.Redirect.DISCARD)
+                            .start();
+
+            assertThat(new String(kcat.getInputStream().readAllBytes(), UTF_8).lines())
+                    .hasSize(1_000)
+                    .allMatch(it -> it.contains("\"tstype\":\"create\""));
+        }
+    }
+
+    private static String kafka() {
+        return "127.0.0.1:" + broker.broker().port("kafka");
+    }
+
     private static List<ConsumerRecord<String, String>> read(String topic) {
         Map<String, Object> settings =
                 Map.of(
                         ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                        "127.0.0.1:" + broker.broker().port("kafka"),
+                        kafka(),
                         ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
                         "earliest");
         try (var consumer =

@@ -343,6 +343,7 @@ final class OnlineSession
     /** Updates the gauges with the current number of subscriptions. */
     void countSubscriptions() {
         counted.subscriptions(subscriptions.size(), shared.size());
+        host.warnings().counted(id(), subscriptions.size(), shared.size());
     }
 
     /** Removes the session from the gauges of connected sessions. */

@@ -17,6 +17,8 @@ interface SessionHost {
 
     SessionGauges gauges();
 
+    SubscriptionWarnings warnings();
+
     /** Returns the service for publishing and reading without a session. */
     Messages messages();
 

@@ -83,6 +83,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final SharedGroups groups;
     private volatile boolean open;
     private final SessionGauges gauges;
+    private final SubscriptionWarnings warnings = new SubscriptionWarnings();
     private final SysTopics sys;
     private final RetainedMessages allRetained;
     private volatile List<Registration> timers = List.of();
@@ -283,6 +284,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     @Override
     public SessionCounters counters() {
         return counters;
+    }
+
+    @Override
+    public SubscriptionWarnings warnings() {
+        return warnings;
     }
 
     @Override

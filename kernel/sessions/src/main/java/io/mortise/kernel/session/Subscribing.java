@@ -48,6 +48,7 @@ final class Subscribing {
     private final Journal journal;
     private final UnsettledPositions unsettled;
     private final PositionTables tables;
+    private final SubscriptionWarnings warnings;
 
     /**
      * The subscriptions that an earlier connection stored and this one has not changed. Clients
@@ -76,6 +77,7 @@ final class Subscribing {
         this.journal = journal;
         this.unsettled = host.unsettled();
         this.tables = host.tables();
+        this.warnings = host.warnings();
         noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
     }
 
@@ -94,6 +96,7 @@ final class Subscribing {
             refusals.add(refusal);
             if (refusal == null) {
                 granted.add(subscription);
+                warnings.granted(session.id(), filter.text());
             }
         }
         Confirmations all =

@@ -27,6 +27,8 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.runtime.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.Arrays;
 import java.util.Objects;
@@ -38,6 +40,7 @@ import java.util.Objects;
  * messages of one client keep their order. Confined to that event loop.
  */
 public final class Publisher {
+    private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
     private static final int PLACEMENTS = 4096;
 
     private final DeliveryServices services;
@@ -51,6 +54,7 @@ public final class Publisher {
     private final @Nullable DelayedPublishes delayed;
     private final MessageHeaders headers = new MessageHeaders();
     private final @Nullable Placement[] placements = new @Nullable Placement[PLACEMENTS];
+    private boolean warnedOfUnstored;
 
     public Publisher(
             DeliveryServices services,
@@ -270,12 +274,24 @@ public final class Publisher {
             turn.loop().execute(() -> publish.refuse(refusal));
             return;
         }
+        warnOfUnstored(publish.message().address());
         unstored.deliver(
                 SingleMessage.encode(unretained(publish.message()), services.clock().wallMillis()));
         publish.message().payload().release();
         PublishCallback callback = publish.callback();
         if (callback != null) {
             turn.loop().execute(() -> callback.completed(null));
+        }
+    }
+
+    private void warnOfUnstored(Address address) {
+        if (!warnedOfUnstored && !address.toString().startsWith("$SYS/")) {
+            warnedOfUnstored = true;
+            LOG.warn(
+                    "A client publishes to '{}'. Topics that begin with $ are not stored, retained"
+                        + " or delayed: only connected subscribers get the message, possibly before"
+                        + " earlier ones. Use a topic without $",
+                    address);
         }
     }
 

@@ -3,7 +3,7 @@
 /**
  * The most recent batches of each partition in memory, and the budget that all rings share.
  *
- * <p>Imports {@code partition.callback}.
+ * <p>Imports {@code partition.callback}, {@code record}.
  */
 @NullMarked
 package io.mortise.kernel.partition.ring;

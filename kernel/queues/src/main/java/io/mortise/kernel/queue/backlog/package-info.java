@@ -6,7 +6,7 @@
  *
  * <p>Imports {@code delivery.feed}, {@code delivery.lookup}, {@code delivery.message}, {@code
  * delivery.read}, {@code queue.core}, {@code queue.count}, {@code queue.executor}, {@code
- * queue.offset}, {@code queue.store}, {@code timer}.
+ * queue.offset}, {@code queue.store}, {@code record}, {@code timer}.
  */
 @NullMarked
 package io.mortise.kernel.queue.backlog;

@@ -14,7 +14,7 @@ import java.util.ArrayDeque;
  * messages. Confined to the queue's executor ({@code QueueExecutor}).
  */
 public final class DeathOrder {
-    private static final int MAX_DEATHS = 4096;
+    static final int MAX_DEATHS = 4096;
 
     record Death(ReadyQueue line, long offset) {}
 
@@ -27,8 +27,9 @@ public final class DeathOrder {
      * Records that a message was dead-lettered.
      *
      * @param othersWait true if the queue has other waiting dead letters
+     * @return false if the dead letter takes its place by the append order instead
      */
-    void add(ReadyQueue line, long offset, DeathReason reason, boolean othersWait) {
+    boolean add(ReadyQueue line, long offset, DeathReason reason, boolean othersWait) {
         if (!othersWait) {
             deaths.clear();
             complete = true;
@@ -37,6 +38,7 @@ public final class DeathOrder {
         if (complete) {
             deaths.add(new Death(line, offset));
         }
+        return complete;
     }
 
     /** Discards the order when a dead letter is requeued, so that no listed one overtakes it. */

@@ -9,6 +9,8 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
  * separate dispatchers. Confined to the queue's executor ({@code QueueExecutor}).
  */
 public final class Dispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
     private static final long PAUSE_NANOS = 1_000_000;
     private static final int NOT_MERGING = -1;
 
@@ -37,6 +40,7 @@ public final class Dispatcher {
     private boolean scheduled;
     private boolean pausing;
     private boolean trimming;
+    private boolean warnedOfDeathOrder;
 
     Dispatcher(QueueState queue, Consumers consumers) {
         this.queue = queue;
@@ -203,8 +207,20 @@ public final class Dispatcher {
 
     /** Called before a dead letter is added to its ready queue. */
     public void died(ReadyQueue line, long offset, DeathReason reason) {
-        if (queue.isFifo()) {
-            deaths.add(line, offset, reason, !isIdle());
+        if (!queue.isFifo() || deaths.add(line, offset, reason, !isIdle())) {
+            return;
+        }
+        // Messages expire and overflow in append order anyway.
+        if (reason != DeathReason.EXPIRED
+                && reason != DeathReason.OVERFLOW
+                && !warnedOfDeathOrder) {
+            warnedOfDeathOrder = true;
+            LOG.warn(
+                    "Dead letters of {} leave in the order of publishing, not of their rejection,"
+                        + " while more than {} wait or while they wait behind expired, retried or"
+                        + " recovered ones",
+                    queue.owner(),
+                    DeathOrder.MAX_DEATHS);
         }
     }
 

@@ -1,0 +1,54 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.session;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Warns of subscriptions that silently get other messages, or another order, than from mosquitto or
+ * EMQX. Whole fleets subscribe alike, so only the first client of each kind is named. Thread-safe.
+ */
+final class SubscriptionWarnings {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionWarnings.class);
+    private static final List<String> EMQX_PREFIXES = List.of("$queue/", "$exclusive/");
+    private static final String MIXED = "mixed";
+
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+    /** Called when the number of a session's subscriptions has changed. */
+    void counted(String clientId, int plain, int shared) {
+        if (plain + shared > 1 && shared > 0 && logged.add(MIXED)) {
+            LOG.warn(
+                    "Client '{}' has a shared subscription and other subscriptions. The messages of"
+                        + " a shared subscription keep their order, but not relative to those of"
+                        + " the others. If that matters, use one subscription for both. Further"
+                        + " such clients are not logged",
+                    printable(clientId));
+        }
+    }
+
+    /** Called for each subscription that is granted. */
+    void granted(String clientId, String filter) {
+        for (String prefix : EMQX_PREFIXES) {
+            if (filter.startsWith(prefix) && logged.add(prefix)) {
+                LOG.warn(
+                        "Client '{}' subscribes to a filter that begins with {}. Unlike in EMQX,"
+                            + " that is a part of the topic name, so the client gets no messages of"
+                            + " the topic behind it. Use $share/GROUP/ instead. Further such"
+                            + " clients are not logged",
+                        printable(clientId),
+                        prefix);
+            }
+        }
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cntrl}", "?");
+    }
+}

@@ -105,7 +105,6 @@ class BlockedTest {
         }
     }
 
-    /** Files that are written while nobody holds the disk. */
     /** Returns files whose forces wait for a lock. */
     static FileLayer waitingFor(Lock disk, FileLayer files) {
         return new ForwardingFileLayer(files) {

@@ -28,7 +28,7 @@ public final class Dispatcher {
     private final QueueState queue;
     private final Consumers consumers;
 
-    private final PendingSources waiting = new PendingSources();
+    private final PendingSources<MessageSource> waiting = new PendingSources<>();
 
     private final BacklogMerge merge;
     private final Consumer<ReadyQueue> addToMerge;

@@ -15,18 +15,7 @@ import java.util.function.Consumer;
  * The messages of one queue and partition that go to one kind of consumer: either the active
  * messages or the dead letters. Confined to the queue's executor ({@code QueueExecutor}).
  */
-public abstract class MessageSource {
-    /** True if this source is in its dispatcher's list of sources with pending work. */
-    boolean listed;
-
-    /** True if the next dispatch run will check whether this source still has work. */
-    boolean changed;
-
-    /** Returns true if a dispatcher has pending work for this source. */
-    public final boolean isListed() {
-        return listed;
-    }
-
+public abstract class MessageSource extends PendingSource {
     public abstract QueueState queue();
 
     public abstract Dispatcher dispatcher();
@@ -47,9 +36,6 @@ public abstract class MessageSource {
     /** Drops the oldest ready message if the queue exceeds its length limit. */
     public abstract void dropOldest();
 
-    /** Returns true if this source has ready messages or unread records. */
-    public abstract boolean waits();
-
     /** Returns true if no ready message can be delivered until another message is settled. */
     public abstract boolean isBlocked();
 
@@ -59,22 +45,8 @@ public abstract class MessageSource {
     /** Visits the non-empty ready queues of {@code minPriority} and above. */
     public abstract void collect(int minPriority, Consumer<ReadyQueue> into);
 
-    /** Returns true if this source must read its log even if no consumer has capacity. */
-    public abstract boolean needsStep();
-
-    /** Returns true while a read of the log is in progress. */
-    public abstract boolean isReading();
-
     /** Returns true if older records of the partition still have to be searched for messages. */
     public abstract boolean isSearching();
-
-    /**
-     * Performs one step of reading and dispatching.
-     *
-     * @param hands true if a consumer has capacity
-     * @return true if another step should follow immediately
-     */
-    public abstract boolean step(boolean hands);
 
     /** Returns the first deliverable offset of a ready queue at or after {@code from}, or -1. */
     public abstract long next(ReadyQueue line, long from);

@@ -14,25 +14,27 @@ import java.util.function.Predicate;
  * The sources of one dispatcher that have pending work. It also knows the few of them that must
  * search their log or check their first message, so that a dispatch run need not visit every
  * partition. Confined to the queue's executor ({@code QueueExecutor}).
+ *
+ * @param <S> the type of the sources
  */
-final class PendingSources {
+final class PendingSources<S extends PendingSource> {
     /** No further source is stepped while this many are waiting for the disk. */
     private static final int MAX_CONCURRENT_READS = 32;
 
-    private final SequencedSet<MessageSource> all = new LinkedHashSet<>(0);
+    private final SequencedSet<S> all = new LinkedHashSet<>(0);
 
     /** The sources that have changed since the last run. */
-    private final ArrayDeque<MessageSource> changed = new ArrayDeque<>(0);
+    private final ArrayDeque<S> changed = new ArrayDeque<>(0);
 
-    /** The sources that {@linkplain MessageSource#needsStep need a step}. */
-    private final SequencedSet<MessageSource> unfinished = new LinkedHashSet<>(0);
+    /** The sources that {@linkplain PendingSource#needsStep need a step}. */
+    private final SequencedSet<S> unfinished = new LinkedHashSet<>(0);
 
-    Collection<MessageSource> all() {
+    Collection<S> all() {
         return all;
     }
 
     /** Adds a source if it has pending work, and has the next run look at it. */
-    void add(MessageSource source) {
+    void add(S source) {
         if (!source.listed && source.waits()) {
             source.listed = true;
             all.add(source);
@@ -41,27 +43,27 @@ final class PendingSources {
     }
 
     /** Has the next run look at a source, if it is listed. */
-    void changed(MessageSource source) {
+    void changed(S source) {
         if (source.listed && !source.changed) {
             source.changed = true;
             changed.add(source);
         }
     }
 
-    void remove(MessageSource source) {
+    void remove(S source) {
         source.listed = false;
         all.remove(source);
         unfinished.remove(source);
     }
 
     /** Returns true if a source that may be behind its feed passes a test. */
-    boolean anyUnfinished(Predicate<MessageSource> test) {
-        for (MessageSource each : unfinished) {
+    boolean anyUnfinished(Predicate<S> test) {
+        for (S each : unfinished) {
             if (test.test(each)) {
                 return true;
             }
         }
-        for (MessageSource each : changed) {
+        for (S each : changed) {
             if (each.listed && test.test(each)) {
                 return true;
             }
@@ -70,10 +72,10 @@ final class PendingSources {
     }
 
     /** Steps every source in turn, and returns true if another step should follow immediately. */
-    boolean stepAll(Predicate<MessageSource> step) {
+    boolean stepAll(Predicate<S> step) {
         boolean more = false;
         for (int i = all.size(); i > 0; i--) {
-            MessageSource next = all.getFirst();
+            S next = all.getFirst();
             remove(next); // Rotate the sources for fairness.
             more |= step.test(next);
             add(next);
@@ -91,9 +93,9 @@ final class PendingSources {
         sortChanged();
         boolean more = false;
         int reads = 0;
-        for (Iterator<MessageSource> it = unfinished.iterator();
+        for (Iterator<S> it = unfinished.iterator();
                 it.hasNext() && reads < MAX_CONCURRENT_READS; ) {
-            MessageSource next = it.next();
+            S next = it.next();
             more |= next.step(false);
             if (next.needsStep()) {
                 reads += next.isReading() ? 1 : 0;
@@ -108,7 +110,7 @@ final class PendingSources {
 
     /** Drops the changed sources that have no work left, and notes those that need a step. */
     private void sortChanged() {
-        for (MessageSource next = changed.poll(); next != null; next = changed.poll()) {
+        for (S next = changed.poll(); next != null; next = changed.poll()) {
             next.changed = false;
             if (!next.waits()) {
                 remove(next);

@@ -101,6 +101,14 @@ class ReadinessTest {
     }
 
     @Test
+    void doesNotStartIfItCannotStoreThePartitionsState(@TempDir Path other) throws Exception {
+        Files.createFile(other.resolve("partitions"));
+
+        assertThatThrownBy(EmbeddedBroker.builder(other).plugins("storage-segment")::start)
+                .hasMessageContaining("partitions is not a writable folder");
+    }
+
+    @Test
     void doesNotStartIfTheEngineOfItsStateFails(@TempDir Path other) throws Exception {
         var builder = EmbeddedBroker.builder(other).plugins("storage-segment");
         builder.start().close();

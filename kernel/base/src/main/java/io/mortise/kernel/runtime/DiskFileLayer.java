@@ -91,6 +91,25 @@ public final class DiskFileLayer implements FileLayer {
         return root;
     }
 
+    /**
+     * Returns a folder or one of its direct subfolders if this process cannot write to it. Returns
+     * null if it can, or if the folder does not exist.
+     */
+    public @Nullable Path findUnwritableFolder(String name) throws IOException {
+        Path folder = root().resolve(name);
+        if (!Files.exists(folder)) {
+            return null;
+        }
+        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
+            return folder;
+        }
+        try (Stream<Path> children = Files.list(folder)) {
+            return children.filter(it -> Files.isDirectory(it) && !Files.isWritable(it))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
     @Override
     public StorageFile open(String path, OpenMode mode) throws IOException {
         Set<OpenOption> options =

@@ -59,6 +59,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -458,6 +459,14 @@ final class BrokerLifecycle implements AutoCloseable {
     }
 
     private TopicLogs openLogs() throws IOException, InterruptedException {
+        Path blocked = files.findUnwritableFolder("partitions");
+        if (blocked != null) { // The logs would be retried for ever.
+            throw new RefusedException(
+                    Reason.STORAGE_UNAVAILABLE,
+                    blocked
+                            + " is not a writable folder; make the data directory writable for the"
+                            + " broker's user");
+        }
         DiskFileLayer states = files.below("partitions");
         var identity = new LogDirectoryIdentity(directory.clusterId(), directory.nodeId());
         Directories directories =

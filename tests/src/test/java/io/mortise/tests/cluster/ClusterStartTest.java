@@ -50,9 +50,8 @@ class ClusterStartTest {
 
         assertThat(contents(cluster.data(0))).isEqualTo(before);
         assertThat(cluster.data(0).resolve("meta.properties"))
-                .as("refused by earlier releases")
                 .content()
-                .contains("format.version=2");
+                .contains("cluster.member=true");
     }
 
     private static Map<Path, Integer> contents(Path data) throws IOException {

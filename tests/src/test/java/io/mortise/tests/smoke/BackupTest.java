@@ -17,6 +17,7 @@ import io.mortise.kernel.backup.BackupException;
 import io.mortise.kernel.backup.BackupSummary;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.spi.RefusedException;
 import io.mortise.tests.login.QuickPasswords;
 
@@ -305,7 +306,7 @@ class BackupTest {
         Path newer = Files.write(folder.resolve("newer.backup"), bytes.array());
         assertThatThrownBy(() -> EmbeddedBroker.verify(newer))
                 .hasMessageContaining("version 7")
-                .hasMessageContaining("understands 1");
+                .hasMessageContaining("understands " + DataDirectory.FORMAT_VERSION);
     }
 
     private static String next(

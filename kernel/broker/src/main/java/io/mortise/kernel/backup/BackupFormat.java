@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.backup;
 
+import io.mortise.kernel.directory.DataDirectory;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
@@ -23,7 +25,7 @@ final class BackupFormat {
     /** "MRTSBKUP". */
     static final long MAGIC = 0x4D525453_424B5550L;
 
-    static final int VERSION = 1;
+    static final int VERSION = DataDirectory.FORMAT_VERSION;
     static final int HEADER_BYTES = 16;
     static final int FRAME_HEADER_BYTES = 9;
 

@@ -6,8 +6,8 @@
  * io.mortise.kernel.backup.BackupRun} writes it, {@link io.mortise.kernel.backup.BackupScan} reads
  * and validates it, and {@link io.mortise.kernel.backup.LogRestoration} writes its logs to engines.
  *
- * <p>Imports {@code metadata}, {@code partition}, {@code partition.engine}, {@code record}, {@code
- * routing}, {@code runtime}, {@code topic}.
+ * <p>Imports {@code directory}, {@code metadata}, {@code partition}, {@code partition.engine},
+ * {@code record}, {@code routing}, {@code runtime}, {@code topic}.
  *
  * <ul>
  *   <li>A backup contains every record acknowledged before it began, and has no dangling references

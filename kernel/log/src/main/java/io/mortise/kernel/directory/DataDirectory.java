@@ -9,6 +9,8 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.FileLayer;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.Base64;
@@ -24,23 +26,23 @@ import java.util.random.RandomGenerator;
  */
 public record DataDirectory(FileLayer files, String clusterId, int nodeId, Registration lock)
         implements AutoCloseable {
-    /** The version of the directory layout of a single node. */
-    public static final int FORMAT_VERSION = 1;
-
     /**
-     * The version of the directory layout of a cluster's member. Releases without replication
-     * refuse it, because their local appends would hide committed ones.
+     * The version of everything that a data directory or a backup contains. A release that stores a
+     * new kind of record raises it, so that earlier releases refuse the data. Releases up to 0.5.0
+     * wrote 1.
      */
-    public static final int MEMBER_FORMAT_VERSION = 2;
+    public static final int FORMAT_VERSION = 3;
 
     /** The working folder of a restore. While it exists, the data directory is incomplete. */
     public static final String RESTORING = "restoring";
 
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK = "lock";
 
     /**
      * Locks and validates a data directory. A new directory is initialized with {@code clusterId}
-     * if the node joins an existing cluster, and otherwise with a random cluster id.
+     * if the node joins an existing cluster, and otherwise with a random cluster id. An older
+     * format version is raised.
      *
      * @param where the name of the directory in error messages
      * @throws RefusedException if the directory is in use, is partly restored, has a newer format,
@@ -53,7 +55,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             @Nullable String clusterId,
             RandomGenerator random)
             throws IOException {
-        return open(files, where, nodeId, clusterId, FORMAT_VERSION, random);
+        return open(files, where, nodeId, clusterId, false, random);
     }
 
     /**
@@ -64,7 +66,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
      */
     public static DataDirectory openAsMember(
             FileLayer files, String where, int nodeId, RandomGenerator random) throws IOException {
-        return open(files, where, nodeId, null, MEMBER_FORMAT_VERSION, random);
+        return open(files, where, nodeId, null, true, random);
     }
 
     private static DataDirectory open(
@@ -72,7 +74,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             String where,
             int nodeId,
             @Nullable String clusterId,
-            int version,
+            boolean member,
             RandomGenerator random)
             throws IOException {
         if (files.exists(RESTORING)) {
@@ -88,11 +90,20 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             DirectoryProperties properties = DirectoryProperties.read(files, where);
             if (properties == null) {
                 String fresh = clusterId == null ? newClusterId(random) : clusterId;
-                DirectoryProperties.write(files, version, fresh, nodeId, null);
+                DirectoryProperties.write(files, member, fresh, nodeId, null);
                 return new DataDirectory(files, fresh, nodeId, lock);
             }
-            checkMembership(properties, where, version);
+            checkMembership(properties, where, member);
             String found = check(properties, where, nodeId, clusterId);
+            if (properties.version() < FORMAT_VERSION) {
+                DirectoryProperties.write(files, member, found, nodeId, null);
+                LOG.info(
+                        "Raised the format version of {} from {} to {}; earlier releases cannot"
+                                + " open it any more",
+                        where,
+                        properties.version(),
+                        FORMAT_VERSION);
+            }
             return new DataDirectory(files, found, nodeId, lock);
         } catch (IOException | RuntimeException e) {
             lock.close();
@@ -128,9 +139,9 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
         }
     }
 
-    private static void checkMembership(DirectoryProperties properties, String where, int version) {
-        boolean ofMember = properties.version() == MEMBER_FORMAT_VERSION;
-        if (ofMember && version != MEMBER_FORMAT_VERSION) {
+    private static void checkMembership(
+            DirectoryProperties properties, String where, boolean member) {
+        if (properties.isOfMember() && !member) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     where
@@ -138,7 +149,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                             + " 'cluster'; add it again. To run a single node with this data,"
                             + " restore a backup of the cluster");
         }
-        if (!ofMember && version == MEMBER_FORMAT_VERSION) {
+        if (!properties.isOfMember() && member) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     where

@@ -18,7 +18,7 @@ import java.util.Properties;
 
 /**
  * The {@code meta.properties} file, which identifies the cluster and node that own a directory. It
- * is written once, atomically.
+ * is replaced atomically when its format version is raised.
  */
 final class DirectoryProperties {
     static final String FILE = "meta.properties";
@@ -31,6 +31,10 @@ final class DirectoryProperties {
     static final String DIRECTORY_ID = "directory.id";
 
     private static final String VERSION = "format.version";
+    private static final String MEMBER = "cluster.member";
+
+    /** The version by which previews of 0.6.0 marked the directory of a cluster's member. */
+    private static final int PREVIEW_MEMBER_VERSION = 2;
 
     private final Properties properties;
     private final String where;
@@ -52,7 +56,7 @@ final class DirectoryProperties {
         }
         var read = new DirectoryProperties(load(files), where);
         int version = read.version();
-        if (version > DataDirectory.MEMBER_FORMAT_VERSION) {
+        if (version > DataDirectory.FORMAT_VERSION) {
             throw new RefusedException(
                     Reason.UNSUPPORTED,
                     where
@@ -61,7 +65,7 @@ final class DirectoryProperties {
                             + " has format version "
                             + version
                             + ", but this version of Mortise understands "
-                            + DataDirectory.MEMBER_FORMAT_VERSION
+                            + DataDirectory.FORMAT_VERSION
                             + " and below; use a newer version of Mortise");
         }
         return read;
@@ -83,14 +87,15 @@ final class DirectoryProperties {
     /** Writes the file. It is durable when this method returns. */
     static void write(
             FileLayer files,
-            int version,
+            boolean member,
             String clusterId,
             int nodeId,
             @Nullable String directoryId)
             throws IOException {
         String text =
-                "# Which data this is. Written once; do not edit.\n"
-                        + (VERSION + "=" + version + "\n")
+                "# Which data this is. Do not edit.\n"
+                        + (VERSION + "=" + DataDirectory.FORMAT_VERSION + "\n")
+                        + (member ? MEMBER + "=true\n" : "")
                         + (CLUSTER_ID + "=" + clusterId + "\n")
                         + (NODE_ID + "=" + nodeId + "\n")
                         + (directoryId == null ? "" : DIRECTORY_ID + "=" + directoryId + "\n");
@@ -106,6 +111,11 @@ final class DirectoryProperties {
 
     int version() {
         return number(VERSION);
+    }
+
+    /** Returns true if the directory belongs to a member of a cluster. */
+    boolean isOfMember() {
+        return "true".equals(optional(MEMBER)) || version() == PREVIEW_MEMBER_VERSION;
     }
 
     @Nullable String optional(String key) {

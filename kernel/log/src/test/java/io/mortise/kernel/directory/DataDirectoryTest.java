@@ -35,6 +35,31 @@ final class DataDirectoryTest {
     }
 
     @Test
+    void raisesAnOlderVersionSoThatEarlierReleasesRefuseTheData() throws Exception {
+        Path properties = folder.resolve("meta.properties");
+        Files.writeString(properties, "format.version=1\ncluster.id=x\nnode.id=3\n");
+
+        open().close();
+
+        assertThat(Files.readAllLines(properties))
+                .contains(
+                        "format.version=" + DataDirectory.FORMAT_VERSION,
+                        "cluster.id=x",
+                        "node.id=3");
+        open().close();
+    }
+
+    @Test
+    void aMemberStaysAMemberWhenItsVersionIsRaised() throws Exception {
+        Files.writeString(
+                folder.resolve("meta.properties"), "format.version=2\ncluster.id=x\nnode.id=3\n");
+
+        DataDirectory.openAsMember(new DiskFileLayer(folder), "data", 3, new Random(1)).close();
+
+        assertThatThrownBy(this::open).hasMessageContaining("belongs to a member of a cluster");
+    }
+
+    @Test
     void isOwnedByOneProcess() throws Exception {
         try (DataDirectory _ = open()) {
             assertThatThrownBy(this::open)
@@ -56,7 +81,7 @@ final class DataDirectoryTest {
                 folder.resolve("meta.properties"), "format.version=7\ncluster.id=x\nnode.id=3\n");
         assertThatThrownBy(this::open)
                 .hasMessageContaining("format version 7")
-                .hasMessageContaining("understands 2");
+                .hasMessageContaining("understands " + DataDirectory.FORMAT_VERSION);
         Files.writeString(
                 folder.resolve("meta.properties"), "format.version=1\ncluster.id=x\nnode.id=4\n");
         assertThatThrownBy(this::open)

@@ -40,8 +40,9 @@ public interface SinkConnector extends Connector {
 
     /**
      * Returns true if a record can replace or delete what an earlier record wrote. The broker then
-     * merges the partitions of each topic by timestamp, and uses {@link SinkTask#rowKey} to reject
-     * a replayed dead letter that a newer record has superseded.
+     * merges the partitions of each topic in append order. It uses {@link SinkTask#rowKey} to
+     * report a row whose records have no certain order, and to reject a replayed dead letter that a
+     * newer record has superseded.
      */
     default boolean replacesRows(Settings settings) {
         return false;

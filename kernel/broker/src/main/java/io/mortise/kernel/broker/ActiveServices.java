@@ -269,7 +269,7 @@ final class ActiveServices {
                                 logged, transactions::producerId, heldLimits, metrics.kernel()),
                         BrokerHeldMessages::close);
         DeliveryServices services = logged.with(held);
-        ConnectorRuntime connectors = openConnectors(positions, transactions);
+        ConnectorRuntime connectors = openConnectors(services.order(), positions, transactions);
         var queues =
                 closings.add(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
         memory.reserveForRecovery(queues::recoveryBytes);
@@ -366,11 +366,13 @@ final class ActiveServices {
                 .sys(sessions.sys(), options.config().monitoring(), BrokerLifecycle.version());
     }
 
-    private ConnectorRuntime openConnectors(Positions positions, Transactions transactions) {
+    private ConnectorRuntime openConnectors(
+            AppendOrder order, Positions positions, Transactions transactions) {
         return closings.add(
                 new ConnectorRuntime(
                         metadata,
-                        new ConnectorServices(topics, scheduler, positions, transactions, metrics),
+                        new ConnectorServices(
+                                topics, order, scheduler, positions, transactions, metrics),
                         options.secrets(),
                         plugins::absence),
                 ConnectorRuntime::close);

@@ -2133,7 +2133,7 @@ components:
       properties:
         state: {type: string, enum: [UNASSIGNED, PAUSED, RUNNING, RETRYING, FAILED]}
         attempts: {type: integer, description: The number of starts since the last success}
-        lastError: {type: string, description: Empty if there was no error}
+        lastError: {type: string, description: "The last error, or a warning while the connector runs. Empty if there is none"}
         written: {type: integer, format: int64}
         rejected: {type: integer, format: int64}
         lastRejected: {type: array, items: {type: string}}

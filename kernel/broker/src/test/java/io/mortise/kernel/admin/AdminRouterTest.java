@@ -120,6 +120,7 @@ final class AdminRouterTest {
                         metadata,
                         new ConnectorServices(
                                 topics,
+                                services.order(),
                                 scheduler,
                                 positions,
                                 new Transactions(positions, metadata::allocateProducerIds, 1),

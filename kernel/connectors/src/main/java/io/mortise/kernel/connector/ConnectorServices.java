@@ -3,6 +3,7 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.convert.Formats;
+import io.mortise.kernel.delivery.append.AppendOrder;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
@@ -16,6 +17,7 @@ import io.mortise.spi.runtime.Scheduler;
  */
 public record ConnectorServices(
         Topics topics,
+        AppendOrder order,
         Scheduler scheduler,
         Positions positions,
         Transactions transactions,
@@ -24,10 +26,11 @@ public record ConnectorServices(
     /** Creates the services with only the built-in formats. Plugins add theirs later. */
     public ConnectorServices(
             Topics topics,
+            AppendOrder order,
             Scheduler scheduler,
             Positions positions,
             Transactions transactions,
             BrokerMetrics metrics) {
-        this(topics, scheduler, positions, transactions, metrics, new Formats());
+        this(topics, order, scheduler, positions, transactions, metrics, new Formats());
     }
 }

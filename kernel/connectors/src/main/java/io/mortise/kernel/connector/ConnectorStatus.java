@@ -11,7 +11,7 @@ import java.util.List;
  *
  * @param state the worst state among its tasks
  * @param attempts the number of starts since the last success
- * @param lastError a user-readable error, or empty if there was none
+ * @param lastError a user-readable error or warning, or empty if there is none
  * @param written the number of records written to or imported from the external system since the
  *     tasks started
  * @param rejected the number of invalid records that were skipped since the tasks started

@@ -90,7 +90,7 @@ final class LatestRecords {
             }
             reader.read();
             while (reader.hasNext()) {
-                SinkRecord record = reader.next();
+                SinkRecord record = reader.next().record();
                 if (record.offset() < to) {
                     keep(record);
                     found++;

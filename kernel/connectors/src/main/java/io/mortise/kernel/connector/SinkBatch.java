@@ -17,6 +17,7 @@ final class SinkBatch {
     private static final int RECORD_BYTES = 100;
 
     private final List<SinkRecord> records = new ArrayList<>();
+    private final List<OrderedRecord> merged = new ArrayList<>();
     private final int mostRecords;
     private long bytes;
 
@@ -31,6 +32,12 @@ final class SinkBatch {
     void add(SinkRecord record) {
         records.add(record);
         bytes += sizeOf(record);
+    }
+
+    /** Adds a record that was merged with those of other partitions. */
+    void addMerged(OrderedRecord next) {
+        add(next.record());
+        merged.add(next);
     }
 
     /** Estimates the memory that a record occupies. */
@@ -49,5 +56,10 @@ final class SinkBatch {
 
     List<SinkRecord> records() {
         return records;
+    }
+
+    /** Returns the records that were added by {@link #addMerged}. */
+    List<OrderedRecord> merged() {
+        return merged;
     }
 }

@@ -15,6 +15,8 @@ final class SinkProgress {
     private final TaskCounts counts;
     private final AtomicReference<@Nullable Replay> replay = new AtomicReference<>();
     private volatile List<SinkReader> readers = List.of();
+    private volatile String delay = "";
+    private volatile String orderWarning = "";
 
     SinkProgress(TaskCounts counts, RejectedRecords rejected) {
         this.counts = counts;
@@ -45,6 +47,26 @@ final class SinkProgress {
             lag += reader.lag();
         }
         return lag;
+    }
+
+    /** Reports what the task is waiting for, or with an empty string that it is not waiting. */
+    void delay(String description) {
+        delay = description;
+    }
+
+    /** Reports that a row may hold an older value. The warning stays until the task is replaced. */
+    void orderWarning(String warning) {
+        orderWarning = warning;
+    }
+
+    boolean hasOrderWarning() {
+        return !orderWarning.isEmpty();
+    }
+
+    /** Returns what the status shows if there is no error. May be empty. */
+    String notice() {
+        String waiting = delay;
+        return waiting.isEmpty() ? orderWarning : waiting;
     }
 
     /** Returns the requested dead-letter replay, or null if there is none. */

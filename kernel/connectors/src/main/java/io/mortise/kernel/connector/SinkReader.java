@@ -7,6 +7,7 @@ import io.mortise.kernel.delivery.read.BlockingMessages;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.Decompressor;
 import io.mortise.kernel.record.HeaderCursor;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.kernel.record.RecordCursor;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
@@ -56,10 +57,11 @@ final class SinkReader {
     private final @Nullable SinkSelection selection;
 
     /** The decoded records. Those from index {@link #taken} on are not in a batch yet. */
-    private final List<SinkRecord> waiting = new ArrayList<>();
+    private final List<OrderedRecord> waiting = new ArrayList<>();
 
     private int taken;
     private long waitingBytes;
+    private long lastStamp = OrderStamp.NONE;
 
     /**
      * The commit marker offset of each transactional record that was read but is not yet durable in
@@ -132,6 +134,16 @@ final class SinkReader {
         return log.leaderEpoch();
     }
 
+    /** Returns the readable end of the log. */
+    long end() {
+        return log.end();
+    }
+
+    /** Returns the highest stamp that was read, or {@link OrderStamp#NONE}. */
+    long lastStamp() {
+        return lastStamp;
+    }
+
     /** Returns the number of records between the position and the readable end of the log. */
     long lag() {
         return Math.max(0, log.end() - safe.recordOffset());
@@ -151,7 +163,7 @@ final class SinkReader {
             return false;
         }
         while (hasNext() && !batch.full()) {
-            batch.add(next());
+            batch.add(next().record());
         }
         return true;
     }
@@ -166,9 +178,9 @@ final class SinkReader {
         return !hasNext() && log.position().offset() < log.end();
     }
 
-    /** Returns the timestamp of the record that {@link #next} will return. */
-    long nextTimestamp() {
-        return waiting.get(taken).timestampMillis();
+    /** Returns the record that {@link #next} will return. */
+    OrderedRecord peek() {
+        return waiting.get(taken);
     }
 
     /** Returns the memory held by decoded records. */
@@ -177,15 +189,15 @@ final class SinkReader {
     }
 
     /** Hands over the next waiting record. */
-    SinkRecord next() {
-        SinkRecord record = waiting.get(taken++);
-        lastHanded = record.offset();
+    OrderedRecord next() {
+        OrderedRecord next = waiting.get(taken++);
+        lastHanded = next.record().offset();
         if (!hasNext()) {
             waiting.clear();
             taken = 0;
             waitingBytes = 0;
         }
-        return record;
+        return next;
     }
 
     /** Reads from the log once, and decodes the records. */
@@ -200,7 +212,7 @@ final class SinkReader {
     /** Records that the external system has durably stored all records passed to the task. */
     void allSafe() {
         lastHanded = -1;
-        safeBefore(taken == waiting.size() ? log.position() : before(waiting.get(taken).offset()));
+        safeBefore(hasNext() ? before(peek().record().offset()) : log.position());
     }
 
     /**
@@ -292,6 +304,8 @@ final class SinkReader {
         Supplier<List<Header>> reserved = () -> brokerBuilt ? headers(false) : List.of();
         while (records.next()) {
             if (records.offset() >= from) {
+                long stamp = records.orderStamp();
+                lastStamp = Math.max(lastStamp, stamp);
                 List<Header> found = headers(brokerBuilt);
                 String origin = letters == null ? partition.topic().name() : letters.origin(found);
                 SinkRecord record = origin == null ? null : record(origin, found);
@@ -302,11 +316,23 @@ final class SinkReader {
                     if (marker >= 0) {
                         markers.put(record.offset(), marker);
                     }
-                    waiting.add(record);
-                    waitingBytes += SinkBatch.sizeOf(record);
+                    enqueue(new OrderedRecord(record, stamp));
                 }
             }
         }
+    }
+
+    private void enqueue(OrderedRecord next) {
+        // A timestamp from the future must not hold back the stamped records behind it.
+        if (next.isStamped()) {
+            for (int i = waiting.size() - 1; i >= taken && !waiting.get(i).isStamped(); i--) {
+                OrderedRecord earlier = waiting.get(i);
+                long key = Math.min(earlier.mergeKey(), next.stamp());
+                waiting.set(i, new OrderedRecord(earlier.record(), OrderStamp.NONE, key));
+            }
+        }
+        waiting.add(next);
+        waitingBytes += SinkBatch.sizeOf(next.record());
     }
 
     private SinkRecord record(String origin, List<Header> found) {

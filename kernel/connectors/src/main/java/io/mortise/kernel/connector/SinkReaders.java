@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Reads the partitions of a connected sink task round robin and forms batches. Records that the
@@ -126,7 +127,9 @@ final class SinkReaders implements AutoCloseable {
                     partition.onAdvance(
                             Visibility.COMMITTED, Runnable::run, moved -> thread.wake()));
         }
-        together.values().forEach(it -> turns.add(new PartitionMerge(it)));
+        for (List<SinkReader> inputs : together.values()) {
+            turns.add(new PartitionMerge(inputs, group.services().order(), group.plugin().clock()));
+        }
         return added;
     }
 
@@ -215,6 +218,11 @@ final class SinkReaders implements AutoCloseable {
                 next = (next + 1) % turns.size();
             }
         }
+    }
+
+    /** Returns the first non-empty message of a merge, or else an empty string. */
+    String firstMessage(Function<PartitionMerge, String> message) {
+        return turns.stream().map(message).filter(it -> !it.isEmpty()).findFirst().orElse("");
     }
 
     /**

@@ -73,11 +73,12 @@ final class SinkRunner implements TaskRunner {
                             reader.position().offset(),
                             reader.lag()));
         }
+        String error = thread.lastError();
         return new TaskStatus(
                 index,
                 thread.state(),
                 thread.attempts(),
-                thread.lastError(),
+                error.isEmpty() ? progress.notice() : error,
                 progress.counts().written(),
                 progress.counts().rejected(),
                 progress.rejected().newest(),

@@ -3,6 +3,7 @@
 package io.mortise.kernel.connector;
 
 import io.mortise.kernel.connector.SinkPositions.Position;
+import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.convert.SinkConversion;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.delivery.message.LogPosition;
@@ -56,6 +57,9 @@ final class SinkWork implements TaskThread.Work {
     private final boolean byOffset;
     private final boolean replacesRows;
 
+    /** True if the records of one row can have different keys. */
+    private final boolean rowsFromValues;
+
     private SinkReaders readers;
 
     /**
@@ -83,13 +87,14 @@ final class SinkWork implements TaskThread.Work {
         this.letters = letters;
         this.progress = progress;
         this.accounting = new SinkAccounting(progress);
+        this.replacesRows = connector.replacesRows(context.settings());
+        Conversion steps = group.conversion();
+        this.rowsFromValues =
+                connector.needsWholeTopics(context.settings())
+                        || (replacesRows && steps.takesKeyFromValue());
         this.share =
                 new SinkAssignment(
-                        group.sinkTopics(),
-                        context.index(),
-                        context.count(),
-                        connector.needsWholeTopics(context.settings()));
-        this.replacesRows = connector.replacesRows(context.settings());
+                        group.sinkTopics(), context.index(), context.count(), rowsFromValues);
         this.kept = connector.keepsPositions(context.settings()) ? null : new SinkPositions(group);
         this.keeper =
                 kept == null ? null : new PositionWriter(kept, definition.name(), context.epoch());
@@ -97,8 +102,7 @@ final class SinkWork implements TaskThread.Work {
         this.readers = new SinkReaders(group, thread, kept != null, byOffset);
         Settings broker = group.settings().broker();
         this.conversion =
-                new SinkConversion(
-                        group.conversion(), broker.text(ConnectorSettings.TOLERANCE).equals("all"));
+                new SinkConversion(steps, broker.text(ConnectorSettings.TOLERANCE).equals("all"));
         this.task = connector.task(context);
     }
 
@@ -164,8 +168,9 @@ final class SinkWork implements TaskThread.Work {
             progress.reads(opened.all());
             context.reads(opened.all());
             thread.running();
+            var orderCheck = new RowOrderCheck(this::rowKey, rowsFromValues);
             while (!thread.stopping() && progress.replay() == replay && isAll(partitions)) {
-                boolean moved = step(replay != null);
+                boolean moved = step(replay != null, orderCheck);
                 if (replay != null && replay.over(dead)) {
                     progress.replayed(replay);
                 } else if (!moved) {
@@ -197,8 +202,30 @@ final class SinkWork implements TaskThread.Work {
         if (!replacesRows || letters == null) {
             return records;
         }
-        var superseded = new SupersededLetters(group, record -> conversion.rowKey(task, record));
+        var superseded = new SupersededLetters(group, this::rowKey);
         return thread.call(() -> superseded.reject(records, letters, progress.rejected()));
+    }
+
+    private @Nullable Object rowKey(SinkRecord record) {
+        return conversion.rowKey(task, record);
+    }
+
+    /** Reports the first sign that a row may end with an older value. */
+    private void checkOrder(RowOrderCheck check, List<OrderedRecord> merged) throws Exception {
+        if (merged.isEmpty() || progress.hasOrderWarning()) {
+            return;
+        }
+        // SupersededLetters checks the dead letters.
+        List<OrderedRecord> originals =
+                merged.stream()
+                        .filter(it -> it.record().origin().equals(it.record().topic()))
+                        .toList();
+        String overflow = readers.firstMessage(PartitionMerge::overflowWarning);
+        String warning = overflow.isEmpty() ? thread.call(() -> check.check(originals)) : overflow;
+        if (!warning.isEmpty()) {
+            LOG.warn("Connector {}: {}", definition.name(), warning);
+            progress.orderWarning(warning);
+        }
     }
 
     /** Starts the plugin's task and returns the positions to resume from. */
@@ -233,10 +260,12 @@ final class SinkWork implements TaskThread.Work {
     }
 
     /** Writes and flushes up to one batch. Returns false if there was no progress. */
-    private boolean step(boolean replaying) throws Exception {
-        List<SinkRecord> records = readers.gather().records();
+    private boolean step(boolean replaying, RowOrderCheck orderCheck) throws Exception {
+        SinkBatch batch = readers.gather();
+        progress.delay(readers.firstMessage(PartitionMerge::delay));
+        checkOrder(orderCheck, batch.merged());
+        List<SinkRecord> records = batch.records();
         if (!records.isEmpty()) {
-
             inDoubt = replaying ? withoutSuperseded(records) : records;
             if (!inDoubt.isEmpty()) {
                 put(inDoubt);

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -41,10 +40,13 @@ final class SupersededLetters {
     /** The last position in the batch of the letter for each original record. */
     private final Map<Place, Integer> indexes = new HashMap<>();
 
-    private final Map<Place, Long> timestamps = new HashMap<>();
+    private final Map<Place, Original> originals = new HashMap<>();
     private final Map<Integer, String> reasons = new HashMap<>();
 
     private record Letter(int index, Place place, Object row) {}
+
+    /** The timestamp and the {@link OrderedRecord#order} of a letter's original record. */
+    private record Original(long timestampMillis, long order) {}
 
     SupersededLetters(TaskGroup group, Function<SinkRecord, @Nullable Object> rowKey) {
         this.group = group;
@@ -90,21 +92,24 @@ final class SupersededLetters {
 
     private void check(List<Partition> partitions, List<Letter> ofTopic)
             throws RetriableException, IOException, InterruptedException {
-        timestamps.clear();
+        originals.clear();
         for (Partition partition : partitions) {
             LongSummaryStatistics offsets = offsets(partition, ofTopic);
             scan(
                     partition,
                     offsets.getMin(),
                     offsets.getMax() + 1,
-                    record -> {
+                    next -> {
+                        SinkRecord record = next.record();
                         if (indexes.containsKey(place(record))) {
-                            timestamps.put(place(record), record.timestampMillis());
+                            originals.put(
+                                    place(record),
+                                    new Original(record.timestampMillis(), next.order()));
                         }
                     });
         }
         for (Letter letter : ofTopic) {
-            if (!timestamps.containsKey(letter.place)) {
+            if (!originals.containsKey(letter.place)) {
                 reasons.put(
                         letter.index,
                         "not replayed: the original is no longer in topic "
@@ -113,10 +118,14 @@ final class SupersededLetters {
                                 + " it");
             }
         }
-        if (timestamps.isEmpty()) {
+        if (originals.isEmpty()) {
             return;
         }
-        long oldest = Collections.min(timestamps.values());
+        long oldest =
+                originals.values().stream()
+                        .mapToLong(Original::timestampMillis)
+                        .min()
+                        .orElseThrow();
         Map<Object, List<Letter>> byRow =
                 ofTopic.stream()
                         .collect(
@@ -128,21 +137,22 @@ final class SupersededLetters {
                     partition,
                     from,
                     Long.MAX_VALUE,
-                    record -> {
-                        List<Letter> ofRow = byRow.get(rowKey.apply(record));
+                    next -> {
+                        List<Letter> ofRow = byRow.get(rowKey.apply(next.record()));
                         if (ofRow != null) {
-                            ofRow.removeIf(letter -> markIfSuperseded(letter, record));
+                            ofRow.removeIf(letter -> markIfSuperseded(letter, next));
                         }
                     });
         }
     }
 
-    private boolean markIfSuperseded(Letter letter, SinkRecord other) {
+    private boolean markIfSuperseded(Letter letter, OrderedRecord next) {
+        SinkRecord other = next.record();
+        Original original = originals.get(letter.place);
         boolean newer =
                 other.partition() == letter.place.partition()
                         ? other.offset() > letter.place.offset()
-                        : other.timestampMillis()
-                                > timestamps.getOrDefault(letter.place, Long.MAX_VALUE);
+                        : original != null && next.order() > original.order;
         boolean replayedAfterIt = indexes.getOrDefault(place(other), -1) > letter.index;
         if (!newer || replayedAfterIt) {
             return false;
@@ -183,7 +193,7 @@ final class SupersededLetters {
     }
 
     /** Visits at least the committed records from {@code from} up to, but excluding, {@code to}. */
-    private void scan(Partition partition, long from, long to, Consumer<SinkRecord> visitor)
+    private void scan(Partition partition, long from, long to, Consumer<OrderedRecord> visitor)
             throws RetriableException, IOException, InterruptedException {
         long start = Math.max(from, partition.logStartOffset());
         long end = Math.min(to, partition.lastStableOffset());

@@ -5,8 +5,8 @@
  * This package reads the log for the tasks, retries failures with backoff and writes dead letters.
  *
  * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code connector.transform},
- * {@code delivery.message}, {@code delivery.read}, {@code metadata}, {@code metrics}, {@code
- * partition}, {@code position}, {@code record}, {@code routing}.
+ * {@code delivery.append}, {@code delivery.message}, {@code delivery.read}, {@code metadata},
+ * {@code metrics}, {@code partition}, {@code position}, {@code record}, {@code routing}.
  *
  * <ul>
  *   <li>A sink that stores its positions in the external system writes each record exactly once,

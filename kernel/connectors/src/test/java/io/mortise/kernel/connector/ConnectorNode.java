@@ -164,6 +164,7 @@ final class ConnectorNode implements AutoCloseable {
                         metadata,
                         new ConnectorServices(
                                 topics,
+                                services.order(),
                                 scheduler,
                                 positions,
                                 new Transactions(

@@ -14,6 +14,9 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import io.mortise.connector.jdbc.TestDatabase.Kind;
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** Topic filters, MQTT fields and trial runs, from an MQTT client to PostgreSQL. */
 class MqttPipelineTest {
@@ -107,6 +113,76 @@ class MqttPipelineTest {
         postgres.execute("ALTER TABLE factory DROP CONSTRAINT cool");
         broker.request("POST", "/connectors/factory/replay", null);
         awaitRows("SELECT * FROM factory WHERE kept", "007|120.50|t|2|600000|°C|text/plain|\\xff");
+    }
+
+    private static void awaitWritten(String connector, int count) {
+        ConnectorBroker.await(
+                () -> broker.status(connector).path("written").asInt() == count,
+                () -> connector + " has not written " + count + " records");
+    }
+
+    @Test
+    void theLastUpdateOfAClientWinsAcrossPartitions() throws Exception {
+        broker.topic("orders", 4);
+        post(
+                "/connectors",
+                "orders",
+                "'pk.mode': 'record_value', 'pk.fields': 'id', 'auto.create': true",
+                "");
+        broker.awaitState("orders", "RUNNING");
+        var client =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.mqttPort())
+                        .buildAsync();
+        client.connect().get();
+        List<CompletableFuture<?>> publishes = new ArrayList<>();
+        for (int id = 0; id < 50; id++) {
+            for (String state : List.of("created", "paid", "packed", "shipped")) {
+                String value = "{\"id\": %d, \"state\": \"%s\"}".formatted(id, state);
+                publishes.add(
+                        client.publishWith()
+                                .topic("orders/" + state)
+                                .qos(MqttQos.AT_LEAST_ONCE)
+                                .payload(value.getBytes(UTF_8))
+                                .send());
+            }
+        }
+        publishes.forEach(CompletableFuture::join);
+        client.disconnect().get();
+
+        awaitWritten("orders", 200);
+        assertThat(postgres.rows("SELECT state, count(*) FROM orders GROUP BY state"))
+                .containsExactly("shipped|50");
+        assertThat(broker.status("orders").path("lastError").asText()).isEmpty();
+    }
+
+    @Test
+    void theStatusReportsARowWhoseUpdatesHaveNoOrder() throws Exception {
+        broker.topic("keyless", 2);
+        try (var producer =
+                new KafkaProducer<>(
+                        Map.<String, Object>of("bootstrap.servers", broker.bootstrap()),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            long now = System.currentTimeMillis();
+            for (int partition = 0; partition < 2; partition++) {
+                producer.send(new ProducerRecord<>("keyless", partition, now, null, "{\"id\": 1}"))
+                        .get();
+            }
+        }
+        post(
+                "/connectors",
+                "keyless",
+                """
+                'pk.fields': 'id', 'auto.create': true, 'tasks.max': 2, 'transforms': 'k',
+                'transforms.k.type': 'ValueToKey', 'transforms.k.fields': 'id'
+                """,
+                "");
+
+        awaitWritten("keyless", 2);
+        assertThat(broker.awaitState("keyless", "RUNNING").toString())
+                .contains("keyless-0 offset 0 and keyless-1 offset 0", "the same key");
     }
 
     @Test

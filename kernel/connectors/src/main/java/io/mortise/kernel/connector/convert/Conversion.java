@@ -131,6 +131,11 @@ public final class Conversion {
         return key.codec() == null && value.codec() == null && transforms.isEmpty();
     }
 
+    /** Returns true if a transform replaces the key by fields of the value. */
+    public boolean takesKeyFromValue() {
+        return transforms.takesKeyFromValue();
+    }
+
     /**
      * Converts a stored record for a sink.
      *

@@ -37,9 +37,11 @@ public final class Transforms {
                     Setting.flag("negate", "applied only where it does not hold").orElse("false"));
 
     private final List<Transform> steps;
+    private final boolean takesKeyFromValue;
 
-    private Transforms(List<Transform> steps) {
+    private Transforms(List<Transform> steps, boolean takesKeyFromValue) {
         this.steps = List.copyOf(steps);
+        this.takesKeyFromValue = takesKeyFromValue;
     }
 
     /**
@@ -58,16 +60,18 @@ public final class Transforms {
             }
         }
         List<Transform> steps = new ArrayList<>();
+        boolean takesKeyFromValue = false;
         for (String name : settings.list(TRANSFORMS)) {
             var making = new Making(settings, TRANSFORMS + "." + name + ".", faults);
             Transform transform = making.make(TransformTypes.ALL, OF_ALL);
             if (transform != null) {
                 steps.add(conditional(transform, making, predicates));
+                takesKeyFromValue |= making.type.equals("ValueToKey");
             }
         }
         unnamed(settings, TRANSFORMS, faults);
         unnamed(settings, PREDICATES, faults);
-        return new Transforms(steps);
+        return new Transforms(steps, takesKeyFromValue);
     }
 
     private static Transform conditional(
@@ -112,6 +116,11 @@ public final class Transforms {
 
     public boolean isEmpty() {
         return steps.isEmpty();
+    }
+
+    /** Returns true if a transform replaces the key by fields of the value. */
+    public boolean takesKeyFromValue() {
+        return takesKeyFromValue;
     }
 
     /**

@@ -20,6 +20,7 @@ import io.mortise.spi.connector.RecordFormat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -27,7 +28,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** Values pass through Avro and Protobuf exactly, or are rejected with a reason. */
+/**
+ * Values pass through Avro and Protobuf exactly or as the nearest float, or are rejected with a
+ * reason.
+ */
 class AwkwardValuesTest {
     private static final RecordFormat.Converter AVRO =
             converter(
@@ -98,8 +102,9 @@ class AwkwardValuesTest {
                 "'s':'\\ud800'",
                 "'n':9223372036854775808",
                 "'n':1.5",
-                "'f':16777217",
-                "'f':'16777217'",
+                "'f':1e39",
+                "'f':1e-46",
+                "'f':true",
                 "'d':1e999",
                 "'d':'1e999'",
                 "'d':1e-999",
@@ -111,6 +116,28 @@ class AwkwardValuesTest {
                     .hasMessageStartingWith(field.substring(1, 2))
                     .hasMessageContaining(" and not ");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"f, 52.5200066, 52.520008", "d, 0.10000000000000001, 0.1"})
+    void floatingPointTakesTheNearestValue(String field, String number, String nearest)
+            throws IOException {
+        for (RecordFormat.Converter format : List.of(AVRO, protobuf("reject"))) {
+            byte[] encoded = fromJson(format, "{\"" + field + "\":" + number + "}");
+            assertThat(FormatJson.read(toJson(format, encoded).getBytes(UTF_16)).get(field))
+                    .hasToString(nearest);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "52.5200066, 52.5200066",
+        "9007199254740993, 9007199254740993",
+        "0.12345678901234567891, 0.12345678901234568"
+    })
+    void aUnionTakesTheBranchThatKeepsTheMostDigits(String number, String stored) {
+        var union = avro("['float','double','long']");
+        assertThat(toJson(union, fromJson(union, number))).isEqualTo(stored);
     }
 
     @Test

@@ -36,8 +36,8 @@ class SinkKitTest {
         void prepare() throws Exception {
             database = TestDatabase.of(kind);
             database.execute(
-                    "CREATE TABLE IF NOT EXISTS kit (id bigint, text varchar(100), amount double"
-                            + " precision)");
+                    "CREATE TABLE IF NOT EXISTS kit (id bigint, text varchar(100), amount"
+                            + " decimal(40,10))");
         }
 
         @Override

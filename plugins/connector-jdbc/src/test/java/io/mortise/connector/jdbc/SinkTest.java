@@ -305,12 +305,12 @@ class SinkTest {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL", "MARIADB"})
-    void narrowColumnsOfMySqlChangeNoValue(Kind kind) throws Exception {
+    void narrowColumnsOfMySqlChangeOnlyFloatingPoint(Kind kind) throws Exception {
         assertOnlyExactValuesFit(
                 kind,
                 """
-                float(7,3) | 1234.5670166015625 | 1234.567 | 1.2391
-                double(10,2) | 1.230 | 1.23 | 1.239
+                float(7,3) | 1.2391 | 1.239 | 12345
+                double(10,2) | 1.239 | 1.24 | 1e9
                 year | 0 | 0000 | 26 | 2026.5
                 enum('a','B','it''s') | "it's" | it's | "b" | 1 | "1" | "a "
                 set('a','b') | "a,b" | a,b | 3 | "A"
@@ -650,21 +650,37 @@ class SinkTest {
 
     @ParameterizedTest
     @EnumSource
-    void createdColumnsRoundNothing(Kind kind) throws Exception {
+    void aCreatedColumnKeepsTheDigitsOfItsFirstValue(Kind kind) throws Exception {
         try (Carrying carrying =
                 new Carrying(
                         kind, "", "auto.create=true", "auto.evolve=true", "errors.tolerance=all")) {
             carrying.send("a", "{\"exact\":123456789012.345678,\"n\":1}")
                     .send("b", "{\"n\":1.5}")
-                    .send("c", "{\"n\":9007199254740993}")
                     .send("d", "{\"n\":0.10000000000000001}")
                     .carry();
             assertThat(carrying.rows("id, CAST(exact AS decimal(24,6))"))
                     .containsExactly("a|123456789012.345678", "b|null", "d|null");
-            assertThat(carrying.rejected())
-                    .singleElement()
-                    .asString()
-                    .contains("cannot keep all digits", "round.values");
+            assertThat(carrying.rejected()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void floatingPointColumnsTakeTheNearestValue(Kind kind) throws Exception {
+        try (Carrying carrying =
+                new Carrying(
+                        kind,
+                        "id int PRIMARY KEY, f float4, d float8, m decimal(9,6)",
+                        "errors.tolerance=all")) {
+            carrying.send("1", "{\"f\":52.5200066,\"d\":0.12345678901234567891}")
+                    .send("2", "{\"f\":1e39}")
+                    .send("3", "{\"d\":1e-999}")
+                    .send("4", "{\"m\":52.5200066}")
+                    .carry();
+            String asDouble = kind == Kind.POSTGRESQL ? "f::float8" : "CAST(f AS double)";
+            assertThat(carrying.rows(asDouble + ", d"))
+                    .containsExactly((double) 52.520008f + "|0.12345678901234568");
+            assertThat(carrying.rejected()).hasSize(3);
         }
     }
 

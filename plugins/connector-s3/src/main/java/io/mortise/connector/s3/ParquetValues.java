@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import org.apache.parquet.io.api.Binary;
 
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -83,12 +82,7 @@ final class ParquetValues {
         }
         BigDecimal exact = number(member);
         double value = exact.doubleValue();
-        require(Double.isFinite(value));
-        require(
-                BigDecimal.valueOf(value).compareTo(exact) == 0
-                        || new BigDecimal(value, new MathContext(exact.precision()))
-                                        .compareTo(exact)
-                                == 0);
+        require(Double.isFinite(value) && (value != 0 || exact.signum() == 0));
         return value == 0 && member.asText().startsWith("-") ? -0.0 : value;
     }
 

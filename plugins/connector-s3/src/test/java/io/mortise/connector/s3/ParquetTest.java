@@ -156,15 +156,15 @@ class ParquetTest {
     }
 
     @Test
-    void valuesOfChangeCaptureFitAndNothingIsChanged() throws Exception {
+    void valuesOfChangeCaptureFitAndOnlyDoublesAreRounded() throws Exception {
         var object = begin("d:date, f:double, s:string", "none");
-        object.add(record(0, "{\"d\": \"2026-03-29Z\"}"));
-        for (String value : List.of("{\"f\": 9007199254740993}", "{\"s\": \"cut \\ud83d\"}")) {
+        object.add(record(0, "{\"d\": \"2026-03-29Z\", \"f\": 0.12345678901234567891}"));
+        for (String value : List.of("{\"f\": 1e-999}", "{\"s\": \"cut \\ud83d\"}")) {
             assertThatThrownBy(() -> object.add(record(1, value)))
                     .isInstanceOf(RecordMappingException.class);
         }
-        assertThat(DuckDb.query(folder, object.finish(), "select d from $file"))
-                .containsExactly("2026-03-29");
+        assertThat(DuckDb.query(folder, object.finish(), "select d, f from $file"))
+                .containsExactly("2026-03-29|0.12345678901234568");
     }
 
     @Test

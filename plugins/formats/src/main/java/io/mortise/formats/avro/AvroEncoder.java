@@ -13,6 +13,7 @@ import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.EncoderFactory;
+import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,11 +24,25 @@ import java.util.Base64;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** Encodes JSON as Avro, and rejects values that the schema cannot represent without loss. */
+/**
+ * Encodes JSON as Avro. A float or double takes the nearest value; any other value that the schema
+ * cannot represent without loss is rejected.
+ */
 final class AvroEncoder {
     private static final int SHOWN = 40;
 
     private final IdentityHashMap<Schema.Field, byte[]> defaults = new IdentityHashMap<>();
+
+    /** The encoder that rounds nothing, which unions try first. Null in that encoder itself. */
+    private final @Nullable AvroEncoder exact;
+
+    AvroEncoder() {
+        this(new AvroEncoder(null));
+    }
+
+    private AvroEncoder(@Nullable AvroEncoder exact) {
+        this.exact = exact;
+    }
 
     /**
      * Encodes a value.
@@ -49,13 +64,13 @@ final class AvroEncoder {
             }
             case LONG -> number(LogicalTypes.toNumber(schema, value, path), out);
             case FLOAT -> {
-                float number = (float) decimal(value, path);
-                exact(value, Float.isFinite(number), Float.toString(number), path, "float");
+                float number = value.isNumber() ? value.floatValue() : (float) special(value, path);
+                requireFit(value, number, path, Schema.Type.FLOAT);
                 out.writeBytes(little(Float.BYTES).putFloat(0, number).array());
             }
             case DOUBLE -> {
-                double number = decimal(value, path);
-                exact(value, Double.isFinite(number), Double.toString(number), path, "double");
+                double number = value.isNumber() ? value.doubleValue() : special(value, path);
+                requireFit(value, number, path, Schema.Type.DOUBLE);
                 out.writeBytes(little(Double.BYTES).putDouble(0, number).array());
             }
             case STRING -> {
@@ -107,11 +122,24 @@ final class AvroEncoder {
         return path.isEmpty() ? field : path + "." + field;
     }
 
-    /** Encodes a value with the first branch of the union that accepts it. */
+    /** Encodes a value with the first branch that holds it exactly, or else that accepts it. */
     private void union(Schema schema, JsonNode value, String path, ByteArrayOutputStream out) {
+        if (exact != null) {
+            try {
+                exact.union(schema, value, path, out);
+                return;
+            } catch (IllegalArgumentException e) {
+                // A branch may accept the value if it is rounded.
+            }
+        }
         IllegalArgumentException first = null;
         for (int i = 0; i < schema.getTypes().size(); i++) {
             Schema type = schema.getTypes().get(i);
+            if (exact != null
+                    && type.getType() == Schema.Type.FLOAT
+                    && schema.getIndexNamed("double") != null) {
+                continue; // The double is nearer.
+            }
             var tried = new ByteArrayOutputStream();
             try {
                 write(type, value, path, tried);
@@ -178,27 +206,30 @@ final class AvroEncoder {
         }
     }
 
-    private static double decimal(JsonNode value, String path) {
-        if (value.isTextual()) {
-            return switch (value.textValue()) { // the strings that the decoder produces
-                case "NaN" -> Double.NaN;
-                case "Infinity" -> Double.POSITIVE_INFINITY;
-                case "-Infinity" -> Double.NEGATIVE_INFINITY;
-                default -> throw unfit(path, value, "a number");
-            };
-        }
-        require(value.isNumber(), path, value, "a number");
-        return value.doubleValue();
+    /** Parses the strings that the decoder produces for values that JSON has no number for. */
+    private static double special(JsonNode value, String path) {
+        return switch (value.asText()) {
+            case "NaN" -> Double.NaN;
+            case "Infinity" -> Double.POSITIVE_INFINITY;
+            case "-Infinity" -> Double.NEGATIVE_INFINITY;
+            default -> throw unfit(path, value, "a number");
+        };
     }
 
-    private static void exact(
-            JsonNode value, boolean finite, String written, String path, String type) {
-        require(
-                value.isTextual()
-                        || finite && new BigDecimal(written).compareTo(value.decimalValue()) == 0,
-                path,
-                value,
-                "a number that a " + type + " can hold");
+    private void requireFit(JsonNode value, double nearest, String path, Schema.Type type) {
+        if (!value.isNumber()) {
+            return;
+        }
+        BigDecimal number = value.decimalValue();
+        boolean fits = FormatJson.isInRange(number, nearest);
+        if (fits && exact == null) {
+            String written =
+                    type == Schema.Type.FLOAT
+                            ? Float.toString((float) nearest)
+                            : Double.toString(nearest);
+            fits = new BigDecimal(written).compareTo(number) == 0;
+        }
+        require(fits, path, value, "a number that a " + type.getName() + " can hold");
     }
 
     private static ByteBuffer little(int size) {

@@ -15,11 +15,12 @@ import io.mortise.formats.wire.FormatJson;
 
 import org.jspecify.annotations.Nullable;
 
-import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 
 /** Converts JSON to Protobuf messages, and rejects values that cannot be converted without loss. */
 final class MessageWriter {
@@ -116,16 +117,8 @@ final class MessageWriter {
             case UINT32, FIXED32 -> whole(json, path, 32, false).intValue();
             case INT64, SINT64, SFIXED64 -> whole(json, path, 64, true).longValue();
             case UINT64, FIXED64 -> whole(json, path, 64, false).longValue();
-            case FLOAT -> {
-                float number = (float) decimal(json, path);
-                exact(json, Float.isFinite(number), Float.toString(number), path, "float");
-                yield number;
-            }
-            case DOUBLE -> {
-                double number = decimal(json, path);
-                exact(json, Double.isFinite(number), Double.toString(number), path, "double");
-                yield number;
-            }
+            case FLOAT -> (float) nearest(json, path, Float::parseFloat, "float");
+            case DOUBLE -> nearest(json, path, Double::parseDouble, "double");
             case BOOL -> {
                 String text = json.asText();
                 if (json.isContainerNode() || !text.equals("true") && !text.equals("false")) {
@@ -167,21 +160,20 @@ final class MessageWriter {
                 "a whole number of " + bits + " bits" + (signed ? "" : " without a sign"));
     }
 
-    private static double decimal(JsonNode json, String path) {
+    /** Returns the nearest value of a floating-point type, and rejects one beyond its range. */
+    private static double nearest(
+            JsonNode json, String path, ToDoubleFunction<String> parser, String type) {
+        String text = json.asText();
         try {
-            return json.isNumber() ? json.doubleValue() : Double.parseDouble(json.textValue());
-        } catch (NumberFormatException | NullPointerException e) {
+            double nearest = parser.applyAsDouble(text);
+            if (List.of("NaN", "Infinity", "-Infinity").contains(text)
+                    || FormatJson.isInRange(FormatJson.decimal(json), nearest)) {
+                return nearest;
+            }
+        } catch (NumberFormatException e) {
             throw unfit(path, json, "a number");
         }
-    }
-
-    private static void exact(
-            JsonNode json, boolean finite, String written, String path, String type) {
-        if (finite
-                ? new BigDecimal(written).compareTo(FormatJson.decimal(json)) != 0
-                : !written.equals(json.textValue())) {
-            throw unfit(path, json, "a number that a " + type + " can hold");
-        }
+        throw unfit(path, json, "a number that a " + type + " can hold");
     }
 
     private static ByteString bytes(JsonNode json, String path) {

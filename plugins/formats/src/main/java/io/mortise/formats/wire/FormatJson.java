@@ -85,6 +85,16 @@ public final class FormatJson {
         throw new NumberFormatException("more than " + MAX_DIGITS + " digits");
     }
 
+    /**
+     * Returns true if a number is within the range of a floating-point type.
+     *
+     * @param nearest the type's nearest value, which is infinite after an overflow and zero after
+     *     an underflow
+     */
+    public static boolean isInRange(BigDecimal number, double nearest) {
+        return Double.isFinite(nearest) && (nearest != 0 || number.signum() == 0);
+    }
+
     /** Returns true if a text has no unpaired surrogate, which UTF-8 cannot encode. */
     public static boolean isUnicode(String text) {
         return text.codePoints()

@@ -9,9 +9,8 @@ import java.util.List;
  *
  * @param type the SQL type as the database reports it, e.g. {@code numeric(10,2)}
  * @param size the maximum characters of a text, the precision of a decimal, the bits of an integer
- *     or of the numbers in JSON, the fixed length of binary values, or M of MySQL's {@code
- *     float(M,D)}; 0 if there is no limit
- * @param digits the fractional digits of a decimal, of money, of a {@code float(M,D)} or of seconds
+ *     or of the numbers in JSON, or the fixed length of binary values; 0 if there is no limit
+ * @param digits the fractional digits of a decimal, of money or of seconds
  * @param unsigned whether the column is an unsigned integer
  * @param labels the labels of a MySQL enum or set; MySQL would also accept similar texts and
  *     numbers as labels

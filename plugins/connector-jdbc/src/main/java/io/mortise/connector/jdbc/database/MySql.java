@@ -263,7 +263,6 @@ final class MySql extends Dialect {
                 switch (kind) {
                     case TEXT -> (int) Math.min(Integer.MAX_VALUE, row.getLong(4));
                     case DECIMAL -> row.getInt(5);
-                    case SINGLE, DOUBLE -> scaled ? row.getInt(5) : 0;
                     case BYTES -> row.getString(2).equals("binary") ? row.getInt(4) : 0;
                     case JSON -> mariadbJson ? 0 : Double.SIZE;
                     case INTEGER -> bit ? row.getInt(5) : bits(row.getString(2));

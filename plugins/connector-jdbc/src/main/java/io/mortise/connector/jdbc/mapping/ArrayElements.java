@@ -108,12 +108,8 @@ final class ArrayElements {
                                     .results()
                                     .anyMatch(it -> it.group(1).length() > digits));
         }
-        return switch (column.type()) {
-            case "real[]" -> anyNumber(array, it -> !FloatingPoint.fitsFloat(it));
-            case "double precision[]" -> anyNumber(array, it -> !FloatingPoint.fitsDouble(it));
-            case "money[]" -> any(array, it -> TextValues.losesDigits(column, it));
-            default -> false;
-        };
+        return column.type().equals("money[]")
+                && any(array, it -> TextValues.losesDigits(column, it));
     }
 
     private static boolean anyNumber(JsonNode array, Predicate<BigDecimal> rounded) {

@@ -6,7 +6,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/** Decides whether binary floating point keeps all digits of a decimal number. */
+/** Decides whether a double keeps all digits of a decimal number. */
 public final class FloatingPoint {
     /** Every double in the normal range keeps this many digits. */
     private static final int SAFE_DIGITS = 15;
@@ -15,24 +15,15 @@ public final class FloatingPoint {
 
     /** Returns true if the nearest double reads as the number again. */
     public static boolean fitsDouble(BigDecimal number) {
-        return fitsDouble(number, number.doubleValue());
-    }
-
-    static boolean fitsDouble(BigDecimal number, double nearest) {
+        double nearest = number.doubleValue();
         return Double.isFinite(nearest)
                 && ((number.precision() <= SAFE_DIGITS && Math.abs(nearest) >= Double.MIN_NORMAL)
-                        || readsAs(number, nearest, Double.toString(nearest)));
-    }
-
-    /** Returns true if the nearest float reads as the number again. */
-    static boolean fitsFloat(BigDecimal number) {
-        float nearest = number.floatValue();
-        return Float.isFinite(nearest) && readsAs(number, nearest, Float.toString(nearest));
+                        || readsAs(number, nearest));
     }
 
     /** Accepts the shortest form, such as 0.1, and longer ones, such as 0.10000000000000001. */
-    private static boolean readsAs(BigDecimal number, double nearest, String shortest) {
-        return new BigDecimal(shortest).compareTo(number) == 0
+    private static boolean readsAs(BigDecimal number, double nearest) {
+        return BigDecimal.valueOf(nearest).compareTo(number) == 0
                 || new BigDecimal(
                                         nearest,
                                         new MathContext(number.precision(), RoundingMode.HALF_EVEN))

@@ -110,7 +110,7 @@ public record SinkSettings(
                         Setting.flag(
                                         "round.values",
                                         "round or cut a value that its column cannot keep exactly,"
-                                            + " such as a number with more digits; otherwise the"
+                                            + " such as a decimal with more digits; otherwise the"
                                             + " record is rejected")
                                 .orElse("false")
                                 .in(ROWS),

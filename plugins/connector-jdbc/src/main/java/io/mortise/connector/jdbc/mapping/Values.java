@@ -21,7 +21,8 @@ import java.util.List;
 
 /**
  * Converts JSON values for a column, and rejects those that the database would truncate or alter.
- * The result is a Boolean, Long, Double, byte[], or a text that the database parses.
+ * Floating point takes the nearest value. The result is a Boolean, Long, Double, byte[], or a text
+ * that the database parses.
  */
 final class Values {
     /**
@@ -63,7 +64,7 @@ final class Values {
             case INTEGER -> integer(column, value);
             case DECIMAL ->
                     isNoNumber(value) ? value.textValue() : exact(column, decimal(column, value));
-            case SINGLE, DOUBLE -> floating(column, value, declared);
+            case SINGLE, DOUBLE -> floating(column, value);
             case TEXT -> unicode(column, text(column, value));
             case BYTES -> bytes(column, value);
             case DATE, TIME, LOCAL_TIMESTAMP, TIMESTAMP -> moments.convert(column, value, declared);
@@ -260,9 +261,8 @@ final class Values {
                 && List.of("NaN", "Infinity", "-Infinity").contains(value.textValue());
     }
 
-    /** Returns the nearest number, provided that it keeps all digits or rounding is allowed. */
-    private Double floating(Column column, JsonNode value, FieldType.@Nullable Kind declared)
-            throws RecordMappingException {
+    /** Returns the nearest value of the column's type, and rejects a number beyond its range. */
+    private static Double floating(Column column, JsonNode value) throws RecordMappingException {
         if (isNoNumber(value)) {
             return Double.valueOf(value.textValue());
         }
@@ -271,30 +271,7 @@ final class Values {
         if (Double.isInfinite(nearest) || (nearest == 0 && number.signum() != 0)) {
             throw outside(column);
         }
-        boolean exact =
-                column.kind() == Kind.SINGLE
-                        ? FloatingPoint.fitsFloat(number)
-                        : declared == FieldType.Kind.FLOAT64
-                                || FloatingPoint.fitsDouble(number, nearest);
-        if (!round && !(exact && keepsScale(column, number, nearest))) {
-            throw new RecordMappingException(
-                    "column '"
-                            + column.name()
-                            + "' is of type "
-                            + column.type()
-                            + ", which cannot keep all digits of the number"
-                            + remedy());
-        }
         return nearest == 0 && value.asText().startsWith("-") ? -0.0 : nearest;
-    }
-
-    /** MySQL's {@code float(M,D)} and {@code double(M,D)} round to D digits after the point. */
-    private static boolean keepsScale(Column column, BigDecimal number, double nearest) {
-        if (column.size() == 0 || number.scale() <= column.digits()) {
-            return true;
-        }
-        BigDecimal kept = number.setScale(column.digits(), RoundingMode.HALF_EVEN);
-        return nearest == (column.kind() == Kind.SINGLE ? kept.floatValue() : kept.doubleValue());
     }
 
     private static Boolean bool(Column column, JsonNode value) throws RecordMappingException {

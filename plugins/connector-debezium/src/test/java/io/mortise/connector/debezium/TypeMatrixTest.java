@@ -346,7 +346,10 @@ class TypeMatrixTest {
                         String fault =
                                 compare(
                                         column.getValue(),
-                                        original.getValue().get(column.getKey()),
+                                        expected(
+                                                sink,
+                                                column.getValue(),
+                                                original.getValue().get(column.getKey())),
                                         copy,
                                         source,
                                         id.equals(ORDINARY_ROW));
@@ -379,6 +382,15 @@ class TypeMatrixTest {
                 .mapToInt(it -> Integer.parseInt(it.getValue().get("revision").text()))
                 .max()
                 .orElse(0);
+    }
+
+    /** MongoDB's dates have only milliseconds. */
+    private static Cell expected(Store sink, Comparison comparison, Cell original) {
+        return sink == Store.MONGODB
+                        && comparison == Comparison.TIMESTAMP
+                        && original.text() != null
+                ? new Cell(original.text().replaceFirst("(\\.\\d{3})\\d+", "$1"), original.type())
+                : original;
     }
 
     /** Returns what is wrong with a copy, or an empty text. */

@@ -14,9 +14,12 @@ import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.ValidationOptions;
 
 import io.mortise.connector.mongodb.sink.MongoSink;
+import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SinkRun;
 
@@ -33,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** What the settings of the sink do to the documents of a replica set. */
 class MongoSinkTest {
@@ -75,6 +79,61 @@ class MongoSinkTest {
                     .map(it -> it.source().offset() + ": " + it.why())
                     .toList();
         }
+    }
+
+    /** Writes a timestamp with microseconds and one without, and returns the stored values. */
+    private List<String> carryTimestamps(String type, long offset) throws Exception {
+        var settings =
+                new HashMap<>(
+                        Map.of("connection.uri", server.uri(), "database", MongoServer.DATABASE));
+        if (!type.isEmpty()) {
+            settings.put("timestamp.type", type);
+        }
+        byte[] value =
+                "{'_id':1,'a':'2026-12-23T10:00:00.123956Z','b':'2026-12-23T10:00:00.123Z'}"
+                        .replace('\'', '"')
+                        .getBytes(UTF_8);
+        var types = new Header(FieldTypes.HEADER, "a=timestamp&b=timestamp".getBytes(UTF_8));
+        try (var harness = new SinkHarness(new MongoSink(), topic, settings, topic);
+                SinkRun run = harness.task()) {
+            harness.append(new SinkRecord(topic, topic, 0, offset, 1, null, value, List.of(types)));
+            run.finish();
+        }
+        BsonDocument stored = server.collection(topic).find().first();
+        return Stream.of(stored.get("a"), stored.get("b"))
+                .map(
+                        it ->
+                                it.isDateTime()
+                                        ? "date " + it.asDateTime().getValue() % 1000
+                                        : "text " + it.asString().getValue().substring(20))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', date 123, date 123",
+        "text, text 123956Z, text 123Z",
+        "mixed, text 123956Z, date 123"
+    })
+    void timestampsHaveTheConfiguredTypeAlsoAfterARestart(String type, String fine, String coarse)
+            throws Exception {
+        assertThat(carryTimestamps(type, 0)).containsExactly(fine, coarse);
+        assertThat(carryTimestamps(type, 1)).containsExactly(fine, coarse);
+    }
+
+    @Test
+    void aConnectorOfAnEarlierReleaseKeepsMixedTimestampsUntilTheTypeIsSet() throws Exception {
+        server.collection("mortise_offsets")
+                .insertOne(
+                        BsonDocument.parse(
+                                """
+                                {_id: {connector: '%s', topic: '%1$s', partition: 0},
+                                 epoch: {$numberLong: '0'}, next_offset: {$numberLong: '0'}}
+                                """
+                                        .formatted(topic)));
+        assertThat(carryTimestamps("", 0)).containsExactly("text 123956Z", "date 123");
+        assertThat(carryTimestamps("", 1)).containsExactly("text 123956Z", "date 123");
+        assertThat(carryTimestamps("date", 2)).containsExactly("date 123", "date 123");
     }
 
     @Test

@@ -38,13 +38,14 @@ final class ChangeEvents {
     private ChangeEvents() {}
 
     /** Returns the write for an event, or null if the event changes no document. */
-    static @Nullable WriteModel<BsonDocument> write(SinkRecord source, FieldTypes types)
+    static @Nullable WriteModel<BsonDocument> write(
+            SinkRecord source, FieldTypes types, TypedValues typedValues)
             throws RecordMappingException {
         if (source.value() == null) {
             return null; // the tombstone that follows a delete event, for log compaction
         }
         BsonDocument event = JsonToBson.document(source.value());
-        TypedValues.apply(event, types);
+        typedValues.apply(event, types);
         String operation =
                 event.get("operationType") instanceof BsonString type ? type.getValue() : "";
         if (OF_COLLECTIONS.contains(operation)) {

@@ -25,6 +25,7 @@ public final class DocumentMapper {
     private final TaskContext context;
     private final Settings settings;
     private final FieldTypes.Reader reader = new FieldTypes.Reader();
+    private final TypedValues typedValues;
     private final boolean typed;
     private final String strategy;
     private final String mode;
@@ -32,15 +33,27 @@ public final class DocumentMapper {
     private final List<String> idFields;
     private final List<String> dateFields;
 
-    public DocumentMapper(TaskContext context) {
+    /**
+     * Creates a mapper.
+     *
+     * @param defaultTimestampType applies unless the settings name a type
+     */
+    public DocumentMapper(TaskContext context, TimestampType defaultTimestampType) {
         this.context = context;
         this.settings = context.settings();
+        this.typedValues =
+                new TypedValues(SinkSettings.timestampType(settings, defaultTimestampType));
         this.typed = settings.flag(SinkSettings.SOURCE_TYPES);
         this.strategy = settings.text(SinkSettings.ID_STRATEGY);
         this.mode = settings.text(SinkSettings.WRITE_MODE);
         this.capture = settings.text(SinkSettings.CAPTURE);
         this.idFields = settings.list(SinkSettings.ID_FIELDS);
         this.dateFields = settings.list(SinkSettings.DATE_FIELDS);
+    }
+
+    /** Returns the number of timestamps that {@link #map} has truncated to milliseconds so far. */
+    public long truncatedTimestamps() {
+        return typedValues.truncated();
     }
 
     /**
@@ -65,7 +78,9 @@ public final class DocumentMapper {
                                     }));
                 }
                 case SinkSettings.MONGODB ->
-                        write.with(ChangeEvents.write(source, typed ? types : FieldTypes.NONE));
+                        write.with(
+                                ChangeEvents.write(
+                                        source, typed ? types : FieldTypes.NONE, typedValues));
                 default -> source.value() == null ? deletion(write) : document(write, types);
             };
         } catch (RecordMappingException | BsonInvalidOperationException e) {
@@ -91,7 +106,7 @@ public final class DocumentMapper {
 
     private void applyTypes(BsonDocument document, FieldTypes types) {
         if (typed) {
-            TypedValues.apply(document, types);
+            typedValues.apply(document, types);
         }
     }
 

@@ -11,6 +11,7 @@ import io.mortise.spi.connector.TrustedCertificates;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Settings of the sink, named as in MongoDB's own connector for Kafka where they mean the same. */
@@ -24,6 +25,7 @@ public final class SinkSettings {
     static final String CAPTURE = "change.data.capture.handler";
     static final String DATE_FIELDS = "date.fields";
     static final String SOURCE_TYPES = "source.types";
+    static final String TIMESTAMP_TYPE = "timestamp.type";
 
     static final String BY_POSITION = "position";
     static final String BY_KEY = "key";
@@ -90,6 +92,14 @@ public final class SinkSettings {
                         .orElse("true")
                         .in("Documents"),
                 Setting.text(
+                                TIMESTAMP_TYPE,
+                                "How a timestamp from a database source is stored: as a date,"
+                                    + " truncated to milliseconds; as exact text; or mixed, as text"
+                                    + " only if a date would lose digits. The default is date, or"
+                                    + " mixed if the connector ran on release 0.5.0 or earlier.")
+                        .oneOf("date", "text", "mixed")
+                        .in("Documents"),
+                Setting.text(
                                 CAPTURE,
                                 "Applies records as change events from another database, in"
                                         + " the format of Debezium or of MongoDB's change streams.")
@@ -113,6 +123,9 @@ public final class SinkSettings {
                     new SettingFault(
                             COLLECTION,
                             "must not contain $, except in ${topic}, or begin with system."));
+        }
+        if (settings.has(TIMESTAMP_TYPE) && !settings.flag(SOURCE_TYPES)) {
+            faults.add(new SettingFault(TIMESTAMP_TYPE, "needs " + SOURCE_TYPES + "=true"));
         }
         String strategy = settings.text(ID_STRATEGY);
         if (strategy.equals(BY_FIELDS) && settings.list(ID_FIELDS).isEmpty()) {
@@ -156,6 +169,12 @@ public final class SinkSettings {
     /** Returns the name that a field has in an {@code _id} of several fields. */
     static String nameInId(String field) {
         return field.replace('.', '_');
+    }
+
+    static TimestampType timestampType(Settings settings, TimestampType defaultType) {
+        return settings.has(TIMESTAMP_TYPE)
+                ? TimestampType.valueOf(settings.text(TIMESTAMP_TYPE).toUpperCase(Locale.ROOT))
+                : defaultType;
     }
 
     /** Returns true unless the sink only inserts. */

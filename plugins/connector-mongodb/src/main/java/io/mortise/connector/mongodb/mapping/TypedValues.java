@@ -31,14 +31,25 @@ import java.util.List;
 
 /**
  * Gives fields the BSON types that match their {@link FieldTypes}. A value that such a type cannot
- * hold exactly, such as a time with microseconds, stays as it is.
+ * hold exactly stays as it is, except that timestamps follow their {@link TimestampType}. Not
+ * thread-safe.
  */
 final class TypedValues {
     private static final int DECIMAL_DIGITS = 34;
 
-    private TypedValues() {}
+    private final TimestampType timestampType;
+    private long truncated;
 
-    static void apply(BsonDocument document, FieldTypes types) {
+    TypedValues(TimestampType timestampType) {
+        this.timestampType = timestampType;
+    }
+
+    /** Returns the number of timestamps that have lost digits so far. */
+    long truncated() {
+        return truncated;
+    }
+
+    void apply(BsonDocument document, FieldTypes types) {
         types.byPath()
                 .forEach(
                         (path, type) -> {
@@ -51,10 +62,11 @@ final class TypedValues {
                         });
     }
 
-    private static BsonValue replace(
-            BsonValue value, List<String> path, int depth, FieldType type) {
+    private BsonValue replace(BsonValue value, List<String> path, int depth, FieldType type) {
         if (depth == path.size()) {
-            return convert(value, type);
+            // Truncation could give two documents the same id.
+            return convert(
+                    value, type, path.contains(Documents.ID) ? TimestampType.MIXED : timestampType);
         }
         String name = path.get(depth);
         if (value instanceof BsonDocument document) {
@@ -68,15 +80,15 @@ final class TypedValues {
         return value;
     }
 
-    private static BsonValue convert(BsonValue value, FieldType type) {
+    private BsonValue convert(BsonValue value, FieldType type, TimestampType timestamps) {
         if (type.array() && value instanceof BsonArray array) {
-            array.replaceAll(element -> convert(element, type));
+            array.replaceAll(element -> convert(element, type, timestamps));
             return array;
         }
         try {
             return switch (value) {
-                case BsonString text -> fromText(text, type);
-                case BsonNumber number -> fromNumber(number, type);
+                case BsonString text -> fromText(text, type, timestamps);
+                case BsonNumber number -> fromNumber(number, type, timestamps);
                 default -> value;
             };
         } catch (IllegalArgumentException
@@ -87,7 +99,7 @@ final class TypedValues {
         }
     }
 
-    private static BsonValue fromText(BsonString value, FieldType type)
+    private BsonValue fromText(BsonString value, FieldType type, TimestampType timestamps)
             throws RecordMappingException {
         String text = value.getValue();
         return switch (type.kind()) {
@@ -98,17 +110,29 @@ final class TypedValues {
             case FLOAT32, FLOAT64 -> new BsonDouble(Double.parseDouble(text));
             case JSON_TEXT -> JsonToBson.readPlain(text.getBytes(UTF_8));
             case TIME, DURATION -> new BsonString(Dates.withoutZone(text));
-            case DATE, LOCAL_TIMESTAMP, TIMESTAMP -> {
-                Instant time = Dates.parse(text);
-                yield time.truncatedTo(ChronoUnit.MILLIS).equals(time)
-                        ? new BsonDateTime(time.toEpochMilli())
-                        : value;
-            }
+            case DATE -> date(value, false);
+            case LOCAL_TIMESTAMP, TIMESTAMP ->
+                    timestamps == TimestampType.TEXT
+                            ? value
+                            : date(value, timestamps == TimestampType.DATE);
             default -> value;
         };
     }
 
-    private static BsonValue fromNumber(BsonNumber value, FieldType type) {
+    private BsonValue date(BsonString value, boolean mayTruncate) {
+        Instant time = Dates.parse(value.getValue());
+        var date = new BsonDateTime(time.toEpochMilli());
+        if (!time.truncatedTo(ChronoUnit.MILLIS).equals(time)) {
+            if (!mayTruncate) {
+                return value;
+            }
+            truncated++;
+        }
+        return date;
+    }
+
+    private static BsonValue fromNumber(
+            BsonNumber value, FieldType type, TimestampType timestamps) {
         boolean whole = value.isInt32() || value.isInt64();
         return switch (type.kind()) {
             case INT64 -> whole ? new BsonInt64(value.longValue()) : value;
@@ -123,9 +147,15 @@ final class TypedValues {
                                     type.scale());
             case DATE ->
                     whole ? new BsonDateTime(Duration.ofDays(value.longValue()).toMillis()) : value;
-            case TIMESTAMP -> whole ? new BsonDateTime(value.longValue()) : value;
+            case TIMESTAMP -> whole ? fromMillis(value.longValue(), timestamps) : value;
             default -> value;
         };
+    }
+
+    private static BsonValue fromMillis(long millis, TimestampType timestamps) {
+        return timestamps == TimestampType.TEXT
+                ? new BsonString(Instant.ofEpochMilli(millis).toString())
+                : new BsonDateTime(millis);
     }
 
     private static BsonValue decimal(BigDecimal number, int scale) {

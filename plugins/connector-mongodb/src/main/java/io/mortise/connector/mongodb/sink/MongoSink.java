@@ -9,6 +9,7 @@ import io.mortise.connector.mongodb.client.Clients;
 import io.mortise.connector.mongodb.client.Failures;
 import io.mortise.connector.mongodb.mapping.DocumentMapper;
 import io.mortise.connector.mongodb.mapping.SinkSettings;
+import io.mortise.connector.mongodb.mapping.TimestampType;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.Setting;
@@ -90,7 +91,7 @@ public final class MongoSink implements SinkConnector {
     @Override
     public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records) {
         return records.stream()
-                .map(new DocumentMapper(context)::map)
+                .map(new DocumentMapper(context, TimestampType.DATE)::map)
                 .map(WritePreviews::of)
                 .toList();
     }

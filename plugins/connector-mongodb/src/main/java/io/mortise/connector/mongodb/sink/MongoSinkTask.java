@@ -6,12 +6,14 @@ import com.mongodb.MongoException;
 
 import io.mortise.connector.mongodb.client.Failures;
 import io.mortise.connector.mongodb.mapping.DocumentMapper;
+import io.mortise.connector.mongodb.mapping.TimestampType;
 import io.mortise.connector.mongodb.mapping.Write;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.plugin.Metrics.Counter;
 
 import org.bson.BsonMaximumSizeExceededException;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +38,22 @@ final class MongoSinkTask implements SinkTask {
     private static final int AFTER_A_REFUSAL = 16;
 
     private final TaskContext context;
-    private final DocumentMapper mapper;
     private final boolean tolerant;
+    private final Counter truncatedTimestamps;
+    private DocumentMapper mapper;
     private @Nullable SinkDatabase database;
 
     MongoSinkTask(TaskContext context) {
         this.context = context;
-        this.mapper = new DocumentMapper(context);
+        this.mapper = new DocumentMapper(context, TimestampType.DATE);
+        this.truncatedTimestamps =
+                context.plugin()
+                        .metrics()
+                        .counter(
+                                "mortise_connector_truncated_timestamps_total",
+                                "Timestamps that a MongoDB sink truncated to milliseconds",
+                                "connector",
+                                context.connector());
         this.tolerant = context.settings().text("errors.tolerance").equals("all");
     }
 
@@ -59,6 +70,13 @@ final class MongoSinkTask implements SinkTask {
                             ? "documents and positions are written in one transaction"
                             : "the server is not a replica set and has no transactions; after"
                                     + " a failure, documents are written again idempotently");
+            // A connector of an earlier release keeps the types that its collections have.
+            mapper =
+                    new DocumentMapper(
+                            context,
+                            opened.positions.hasUnversioned()
+                                    ? TimestampType.MIXED
+                                    : TimestampType.DATE);
             return opened.positions.begin(partitions);
         } catch (MongoException e) {
             stop();
@@ -70,7 +88,9 @@ final class MongoSinkTask implements SinkTask {
     public void put(List<SinkRecord> records, Rejections rejections)
             throws RetriableException, RejectedRecordException {
         List<Write> writes = new ArrayList<>(records.size());
+        long truncatedBefore = mapper.truncatedTimestamps();
         records.forEach(record -> writes.add(mapper.map(record)));
+        truncatedTimestamps.add(mapper.truncatedTimestamps() - truncatedBefore);
         try {
             int from = 0;
             int most = writes.size();

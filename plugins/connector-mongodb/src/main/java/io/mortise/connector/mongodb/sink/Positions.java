@@ -16,6 +16,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.TaskContext;
 
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -37,6 +38,9 @@ final class Positions {
     static final String COLLECTION = "mortise_offsets";
     private static final String NEXT = "next_offset";
     private static final String EPOCH = "epoch";
+
+    /** Set when a document is created. Releases up to 0.5.0 created documents without it. */
+    private static final String VERSION = "version";
 
     private final MongoCollection<BsonDocument> collection;
     private final String connector;
@@ -68,6 +72,14 @@ final class Positions {
         return next;
     }
 
+    /** Returns true if release 0.5.0 or earlier has stored a position of the connector. */
+    boolean hasUnversioned() {
+        var filter =
+                new BsonDocument("_id.connector", new BsonString(connector))
+                        .append(VERSION, new BsonDocument("$exists", BsonBoolean.FALSE));
+        return collection.find(filter).first() != null;
+    }
+
     /**
      * Stores the next offsets.
      *
@@ -92,7 +104,8 @@ final class Positions {
                         .append("partition", new BsonInt32(partition.partition()));
         return new UpdateOneModel<>(
                 new BsonDocument("_id", id).append(EPOCH, new BsonDocument("$lte", epoch)),
-                new BsonDocument("$set", fields.append(EPOCH, epoch)),
+                new BsonDocument("$set", fields.append(EPOCH, epoch))
+                        .append("$setOnInsert", new BsonDocument(VERSION, new BsonInt32(1))),
                 new UpdateOptions().upsert(true));
     }
 

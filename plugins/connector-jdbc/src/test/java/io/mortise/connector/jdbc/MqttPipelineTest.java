@@ -23,11 +23,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Topic filters, MQTT fields and trial runs, from an MQTT client to PostgreSQL. */
 class MqttPipelineTest {
@@ -183,6 +185,28 @@ class MqttPipelineTest {
         awaitWritten("keyless", 2);
         assertThat(broker.awaitState("keyless", "RUNNING").toString())
                 .contains("keyless-0 offset 0 and keyless-1 offset 0", "the same key");
+    }
+
+    @Test
+    void theDocumentedPipelineTakesAFractionAfterAWholeNumber() throws Exception {
+        Path page =
+                Path.of(System.getProperty("mortise.root"), "docs/connectors/mqtt-pipelines.md");
+        String settings =
+                Files.readString(page)
+                        .split("```(yaml)?\n")[1]
+                        .replace("factory", "plant")
+                        .lines()
+                        .filter(it -> !it.startsWith("topics:") && !it.startsWith("connection."))
+                        .map(it -> "'" + it.replaceFirst(": ", "': '") + "'")
+                        .collect(Collectors.joining(", "));
+        broker.topic("plant", 1);
+        broker.publish("plant/line1/temp", "21");
+        broker.publish("plant/line1/temp", "21.5");
+        post("/connectors", "plant", settings, "");
+
+        awaitWritten("plant", 2);
+        assertThat(postgres.rows("SELECT * FROM plant"))
+                .containsExactlyInAnyOrder("21|line1|f", "21.5|line1|f");
     }
 
     @Test

@@ -195,7 +195,9 @@ class SinkTest {
                     Map.entry("{\"n\":null}", "column 'n' must not be NULL"),
                     Map.entry("{}", "column 'n' must not be NULL"),
                     Map.entry("{\"n\":\"many\"}", "column 'n' is of type int"),
-                    Map.entry("{\"n\":1.5}", "takes no fraction; round.values=true rounds it"),
+                    Map.entry(
+                            "{\"n\":1.5}",
+                            "takes no fraction; change its type, or let auto.evolve=true"),
                     Map.entry("{\"n\":3000000000}", "whose range the number exceeds"),
                     Map.entry("{\"n\":1e1000000000}", "whose range the number exceeds"),
                     Map.entry(

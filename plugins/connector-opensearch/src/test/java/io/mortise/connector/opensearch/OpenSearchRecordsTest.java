@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -125,6 +126,24 @@ class OpenSearchRecordsTest {
         ConnectorBroker.await(
                 () -> sources(index).equals(List.of(expected)),
                 () -> index + " does not have " + List.of(expected));
+    }
+
+    @Test
+    void theDocumentedTemplateIndexesAFractionAfterAWholeNumber() throws Exception {
+        Path page = Path.of(System.getProperty("mortise.root"), "docs/connectors/opensearch.md");
+        String template = Files.readString(page).split(" -d '")[1].split("'")[0];
+        server.ask("PUT", "_index_template/telemetry", template);
+
+        assertThat(carry(0, Map.of("index", "telemetry-1"), "a", "{\"t\":21}", "a", "{\"t\":21.5}"))
+                .isEmpty();
+
+        assertThat(sources("telemetry-1")).hasSize(2);
+        String query = "{\"aggs\": {\"t\": {\"sum\": {\"field\": \"t\"}}}}";
+        assertThat(
+                        server.ask("POST", "telemetry-1/_search", query)
+                                .at("/aggregations/t/value")
+                                .asDouble())
+                .isEqualTo(42.5);
     }
 
     @Test

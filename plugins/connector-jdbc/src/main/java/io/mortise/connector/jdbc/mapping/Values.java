@@ -177,8 +177,9 @@ final class Values {
                                 + column.name()
                                 + "' is of type "
                                 + column.type()
-                                + ", which takes no fraction"
-                                + remedy());
+                                + ", which takes no fraction; change its type, or let"
+                                + " auto.evolve=true widen a bigint. With round.values=true the"
+                                + " fraction is lost");
             }
             number = number.setScale(0, RoundingMode.HALF_UP);
         }

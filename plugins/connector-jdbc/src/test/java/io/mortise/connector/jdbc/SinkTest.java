@@ -507,6 +507,35 @@ class SinkTest {
 
     @ParameterizedTest
     @EnumSource
+    void aDeletionBeforeTheTableExistsHasNoEffect(Kind kind) throws Exception {
+        try (Carrying carrying =
+                new Carrying(kind, "", "auto.create=true", "delete.enabled=true")) {
+            carrying.send("a", null).carry();
+            carrying.send("b", null).send("b", "{\"n\":1}").carry();
+            assertThat(carrying.rows("id, n")).containsExactly("b|1");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anIntColumnIsWidenedForALargerInteger(Kind kind) throws Exception {
+        try (Carrying carrying =
+                new Carrying(
+                        kind,
+                        "id int PRIMARY KEY, n int NOT NULL",
+                        "pk.mode=record_value",
+                        "errors.tolerance=all",
+                        "auto.evolve=true")) {
+            carrying.send(null, "{\"id\":1,\"n\":1}")
+                    .send(null, "{\"id\":3000000000,\"n\":-3000000000}")
+                    .send(null, "{\"id\":2,\"n\":null}")
+                    .carry();
+            assertThat(carrying.rows("id, n")).containsExactly("1|1", "3000000000|-3000000000");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void aColumnThatIsAddedMeanwhileIsFound(Kind kind) throws Exception {
         try (Carrying carrying = new Carrying(kind, "id int PRIMARY KEY")) {
             carrying.send("1", "{}").carry();

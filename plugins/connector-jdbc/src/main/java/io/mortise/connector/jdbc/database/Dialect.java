@@ -188,8 +188,8 @@ public abstract class Dialect {
     /** Returns the type for whole numbers beyond 64 bits. */
     public abstract FieldType largeInteger();
 
-    /** Returns the ALTER TABLE clause that changes a column's type. Only for nullable columns. */
-    public abstract String retype(String column, String type);
+    /** Returns the ALTER TABLE clause that changes the type of a column without a default. */
+    public abstract String retype(Column column, String type);
 
     /** Returns the options that follow the column list in CREATE TABLE. */
     public String tableOptions() {

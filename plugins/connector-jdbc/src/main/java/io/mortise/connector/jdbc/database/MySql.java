@@ -586,8 +586,12 @@ final class MySql extends Dialect {
     }
 
     @Override
-    public String retype(String column, String type) {
-        return "MODIFY " + quoted(column) + " " + type;
+    public String retype(Column column, String type) {
+        return "MODIFY "
+                + quoted(column.name())
+                + " "
+                + type
+                + (column.nullable() ? "" : " NOT NULL");
     }
 
     @Override

@@ -413,8 +413,8 @@ final class PostgreSql extends Dialect {
     }
 
     @Override
-    public String retype(String column, String type) {
-        return "ALTER COLUMN " + quoted(column) + " TYPE " + type;
+    public String retype(Column column, String type) {
+        return "ALTER COLUMN " + quoted(column.name()) + " TYPE " + type;
     }
 
     @Override

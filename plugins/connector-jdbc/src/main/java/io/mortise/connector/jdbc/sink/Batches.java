@@ -120,7 +120,9 @@ final class Batches {
                     if (change != null) {
                         tables.change(record.origin(), change);
                     }
-                    rows.add(row(document));
+                    if (!tables.deletesFromMissingTable(document)) {
+                        rows.add(row(document));
+                    }
                 } catch (RecordMappingException e) {
                     reject(record, String.valueOf(e.getMessage()));
                 }

@@ -74,6 +74,10 @@ public final class RowPreviews {
                     "values are not checked against the columns, because the sink would first run: "
                             + change.sql());
         }
+        if (tables.deletesFromMissingTable(document)) {
+            return RecordPreview.skipped(
+                    "the table does not exist yet, so it has no row to delete");
+        }
         RowMapper mapper = tables.mapper(record.origin());
         if (mapper == null) {
             return RecordPreview.rejected(

@@ -31,8 +31,8 @@ import java.util.Set;
 
 /**
  * Creates tables and adds columns for new fields, if the settings allow it. Nothing is dropped. The
- * only type change widens an integer column when a fraction arrives, provided that all stored
- * values remain exact.
+ * only type changes widen an integer column for a larger integer or a fraction, provided that all
+ * stored values remain exact.
  */
 final class TableChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TableChanges.class);
@@ -88,12 +88,15 @@ final class TableChanges {
                 String type = dialect.type(declared == null ? typeOf(value) : declared, key);
                 String definition = dialect.quoted(member.getKey()) + " " + type;
                 changes.add(table == null ? definition : "ADD COLUMN " + definition);
+            } else if (needsBigint(column, value)) {
+                FieldType bigint = FieldType.of(FieldType.Kind.INT64);
+                changes.add(dialect.retype(column, dialect.type(bigint, key)));
             } else if (widens(column, value)) {
                 FieldType wider =
                         declared != null && declared.kind() == FieldType.Kind.DECIMAL
                                 ? FieldType.of(declared.kind())
                                 : typeOf(value);
-                changes.add(dialect.retype(column.name(), dialect.type(wider, key)));
+                changes.add(dialect.retype(column, dialect.type(wider, key)));
                 if (wider.kind() == FieldType.Kind.FLOAT64) {
                     widened.add(column.name());
                 }
@@ -165,6 +168,20 @@ final class TableChanges {
                             : FieldType.Kind.DECIMAL);
         }
         return FieldType.of(value.isContainerNode() ? FieldType.Kind.JSON : FieldType.Kind.STRING);
+    }
+
+    /**
+     * Returns true if an integer exceeds a column that may become a bigint. MySQL would drop the
+     * default of a changed column.
+     */
+    private static boolean needsBigint(Column column, JsonNode value) {
+        return column.kind() == Kind.INTEGER
+                && column.size() == Integer.SIZE
+                && !column.unsigned()
+                && !column.filledIn()
+                && value.isIntegralNumber()
+                && value.canConvertToLong()
+                && !value.canConvertToInt();
     }
 
     /** Returns true if the value has a fraction and the column is a bigint that may be widened. */

@@ -79,6 +79,13 @@ final class Tables {
         return mappers.get(topic);
     }
 
+    /** Returns true if a record deletes a row of a table that has not been created yet. */
+    boolean deletesFromMissingTable(Document document) {
+        return document.value() == null
+                && settings.deleteEnabled()
+                && !mappers.containsKey(document.record().origin());
+    }
+
     /** Returns the schema change that a record requires, or null if none is needed or allowed. */
     TableChanges.@Nullable Change needed(Document document) throws RecordMappingException {
         String topic = document.record().origin();

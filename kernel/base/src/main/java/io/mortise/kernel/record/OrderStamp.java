@@ -4,6 +4,8 @@ package io.mortise.kernel.record;
 
 import io.netty.buffer.ByteBuf;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * A record's position in the append order of all partitions (ADR 67). From the highest bits down, a
  * stamp consists of milliseconds since 1970, a 13-bit counter and a 7-bit rank. Time and counter
@@ -25,6 +27,9 @@ public final class OrderStamp {
 
     /** The highest rank. A round with high ranks uses several values of the counter. */
     public static final int MAX_RANK = Short.MAX_VALUE;
+
+    /** A stamp is read correctly if it is at most this far ahead of its record's timestamp. */
+    public static final long MAX_AHEAD_MILLIS = TimeUnit.DAYS.toMillis(370);
 
     /** The header {@code m.i} up to its value of two bytes. It is a record's first header. */
     static final byte[] RANK_HEADER = {6, 'm', '.', 'i', 4};
@@ -56,8 +61,12 @@ public final class OrderStamp {
         if (stored == -1) {
             return NONE;
         }
-        // The stored bits repeat every 397 days: choose the round nearest to the batch's timestamp.
-        long reference = ofMillis(BatchFormat.maxTimestamp(batch, index)) >> RANK_BITS;
+        // The stored bits repeat every 397 days. A stamp is ahead of its timestamp after the clock
+        // was
+        // set back, but hardly ever behind, so choose the round nearest to half a year later.
+        long reference =
+                ofMillis(BatchFormat.maxTimestamp(batch, index) + MAX_AHEAD_MILLIS / 2)
+                        >> RANK_BITS;
         long distance = ((stored - reference) << UNSTORED_BITS) >> UNSTORED_BITS;
         return Math.max(NONE, (reference + distance) << RANK_BITS);
     }

@@ -42,7 +42,7 @@ class OrderStampTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-190, 0, 190})
+    @ValueSource(ints = {-10, 0, 370})
     void aStampTakesNoBytesAndSurvivesCompaction(int daysFromTimestamp) {
         long stamp =
                 OrderStamp.next(

@@ -41,6 +41,7 @@ final class OrderClockFile implements AutoCloseable {
     private long stored = OrderStamp.NONE;
 
     private boolean failing;
+    private boolean warnedOfDistance;
     private boolean closed;
 
     /** Advances {@code order} to the stored clock, and starts to watch it. May block. */
@@ -62,6 +63,13 @@ final class OrderClockFile implements AutoCloseable {
         boolean ahead = issued > OrderStamp.ofMillis(clock.wallMillis()) + RESERVE;
         if (closed || !ahead || issued + RESERVE <= stored) {
             return;
+        }
+        if (!warnedOfDistance
+                && issued > OrderStamp.ofMillis(clock.wallMillis() + OrderStamp.MAX_AHEAD_MILLIS)) {
+            warnedOfDistance = true;
+            LOG.warn(
+                    "The clock is more than a year behind a time that it showed earlier. New"
+                            + " messages may overtake a backlog from before it was set back");
         }
         long next = issued + 2 * RESERVE;
         try {

@@ -43,8 +43,13 @@ public final class SharedAotCache {
         var builder = new ProcessBuilder(home.resolve("bin/mortise").toString(), "train");
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("MORTISE_TRAINING_MESSAGES", "300");
-        Process training = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        if (training.onExit().join().exitValue() != 0) {
+        builder.redirectErrorStream(true).redirectOutput(log.toFile());
+        int exitCode = builder.start().onExit().join().exitValue();
+        if (exitCode != 0) {
+            // JDK 25 rarely crashes in its own code while it writes the cache.
+            exitCode = builder.start().onExit().join().exitValue();
+        }
+        if (exitCode != 0) {
             throw new IOException("mortise train failed:\n" + Files.readString(log));
         }
     }

@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -81,6 +84,27 @@ class ClusterStartTest {
         assertThatThrownBy(() -> builder.restore(folder.resolve("backup")))
                 .hasMessageContaining("restoring into a cluster is not supported yet");
         assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void aNodeWhosePortIsTakenLeavesTheClientsToAnother() throws Exception {
+        try (var taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress());
+                var cluster =
+                        new EmbeddedCluster(
+                                folder,
+                                "",
+                                (id, builder) -> {
+                                    if (id == 0) {
+                                        builder.port("mqtt", taken.getLocalPort());
+                                    }
+                                })) {
+            cluster.start();
+            cluster.awaitActive(id -> id != 0);
+
+            cluster.elect(0, () -> cluster.awaitActive(id -> id != 0));
+
+            cluster.mqtt("device").disconnect();
+        }
     }
 
     @Test

@@ -276,6 +276,11 @@ final class BrokerLifecycle implements AutoCloseable {
         return readiness.pendingSteps().isEmpty();
     }
 
+    /** Describes the protocols and the recovery that have failed on this active node. */
+    List<String> failedServices() {
+        return readiness.failedServices();
+    }
+
     private static <C> C started(@Nullable C component) {
         if (component == null) {
             throw new IllegalStateException("this node is not the active node of its cluster");

@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -82,6 +84,12 @@ final class MemberSupervisor implements AutoCloseable {
     private boolean hasJoined;
     private long delayMillis;
     private @Nullable String lastFailure;
+
+    /**
+     * The failures for which this node has given up a leadership. It does that once for each,
+     * because the other nodes may have the same.
+     */
+    private final Set<String> declined = new HashSet<>();
 
     /** Opens the node and its peer link. Does not wait for the other nodes. */
     MemberSupervisor(BrokerOptions options) throws IOException, InterruptedException {
@@ -210,6 +218,10 @@ final class MemberSupervisor implements AutoCloseable {
         }
         if (!events.queue.isEmpty()) {
             return null;
+        }
+        List<String> failures = current.failedServices();
+        if (declined.addAll(failures)) {
+            return "another node may serve more: " + String.join(", and ", failures);
         }
         delayMillis = 0;
         LOG.info(

@@ -93,6 +93,20 @@ final class Readiness {
         return waitingFor;
     }
 
+    /** Describes the failures that keep clients from being served. */
+    List<String> failedServices() {
+        var failures = new ArrayList<String>();
+        for (PluginStatus plugin : plugins.list()) {
+            if (plugin.state() == PluginState.FAILED && plugin.kind() == PluginKind.PROTOCOL) {
+                failures.add("plugin '" + plugin.id() + "' has failed");
+            }
+        }
+        if (replayFailed) {
+            failures.add("the stored queues and sessions cannot be recovered");
+        }
+        return failures;
+    }
+
     /** Returns the ids of the failed plugins that keep the broker from becoming ready. */
     private List<String> failedPlugins() {
         return plugins.list().stream()

@@ -310,14 +310,17 @@ public final class RatisGroupLog implements GroupLog {
                         .getFollowerInfoList()
                         .stream()
                         .filter(it -> it.getLastRpcElapsedTimeMs() < electionTimeoutMillis)
+                        .sorted(Comparator.comparingLong(it -> it.getLastRpcElapsedTimeMs()))
                         .map(it -> nodeId(RaftPeerId.valueOf(it.getId().getId())))
                         .toList();
+        // Among equally current followers, the one that answered last is the most likely to run.
         Member successor =
                 members.stream()
                         .filter(it -> responsive.contains(it.nodeId()))
                         .max(
-                                Comparator.comparingLong(
-                                        it -> committed.getOrDefault(it.nodeId(), -1L)))
+                                Comparator.<Member>comparingLong(
+                                                it -> committed.getOrDefault(it.nodeId(), -1L))
+                                        .thenComparingInt(it -> -responsive.indexOf(it.nodeId())))
                         .orElse(null);
         if (successor == null) {
             return;

@@ -204,7 +204,7 @@ public final class ActiveMessages extends MessageSource {
     }
 
     /**
-     * * Returns true if a new message may be delivered immediately: no message is ahead of it and
+     * Returns true if a new message may be delivered immediately: no message is ahead of it and
      * the queue's limits allow a delivery.
      */
     private boolean atOnce() {

@@ -124,7 +124,11 @@ class OfferedConnectorTest {
             assertThat(mortise("plugin", "upgrade", older.toString())).contains("is not signed");
         }
         try (var _ = upgraded.config("").start()) {
+            assertThat(mortise("plugin", "upgrade", older.toString()))
+                    .contains("copy their data again");
+            mortise("plugin", "stop", "connector-file");
             mortise("plugin", "upgrade", older.toString());
+            mortise("plugin", "start", "connector-file");
             assertThat(mortise("plugin", "list"))
                     .containsPattern(
                             "0.4.0 +ACTIVE +pinned; the newer " + version + " is available");

@@ -6,6 +6,7 @@ import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
@@ -136,6 +137,24 @@ public final class BundleStore implements AutoCloseable {
     private @Nullable VerifiedBundle shippedBundle(String id) {
         VerifiedBundle bundle = standard.get(id);
         return bundle != null ? bundle : optionalBundle(id);
+    }
+
+    /**
+     * Refuses to replace the broker's own version of a plugin with an older one while it has
+     * connectors.
+     */
+    void refuseDowngrade(PluginDescriptor running, PluginDescriptor next) {
+        if (PluginPlan.compare(next.version(), running.version()) >= 0
+                || !catalog.hasConnectors(running.id())) {
+            return;
+        }
+        VerifiedBundle own = shippedBundle(running.id());
+        if (own != null && own.contents().descriptor().version().equals(running.version())) {
+            throw new RefusedException(
+                    Reason.IN_USE,
+                    "%s may not understand the positions that %s has stored, and its connectors would then copy their data again; to accept that, stop the plugin first"
+                            .formatted(next.title(), running.version()));
+        }
     }
 
     private @Nullable VerifiedBundle optionalBundle(String id) {
@@ -441,11 +460,11 @@ public final class BundleStore implements AutoCloseable {
                 wanted.put(entry.id(), successor);
                 replaced.put(entry.id(), entry.version());
                 LOG.info(
-                        "{}, which came with this broker, replaces the installed version {}. To go"
-                                + " back and pin that version, run 'mortise plugin upgrade {}'",
+                        "{}, which came with this broker, replaces the installed version {}, whose"
+                                + " file stays as {} in the data directory",
                         successor.contents().descriptor().title(),
                         entry.version(),
-                        data.root().resolve(file.name()));
+                        file.name());
             }
             return null;
         } catch (RefusedException distrusted) {

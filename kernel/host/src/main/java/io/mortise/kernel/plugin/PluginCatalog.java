@@ -31,6 +31,12 @@ final class PluginCatalog {
         return metadata.image().plugins().values();
     }
 
+    /** Returns true if a connector is defined for the plugin. */
+    boolean hasConnectors(String id) {
+        return metadata.image().connectors().values().stream()
+                .anyMatch(it -> it.plugin().equals(id));
+    }
+
     @Nullable PluginEntry entry(String id) {
         return metadata.image().plugins().find(id);
     }

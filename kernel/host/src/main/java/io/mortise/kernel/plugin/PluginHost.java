@@ -298,6 +298,14 @@ public final class PluginHost implements AutoCloseable {
             store.discard(received);
             throw unknown(next.id(), "use install");
         }
+        try {
+            if (slot.status().state() != PluginState.STOPPED) {
+                store.refuseDowngrade(slot.descriptor(), next);
+            }
+        } catch (RefusedException refused) {
+            store.discard(received);
+            throw refused;
+        }
         StoredBundle kept = store.keep(received, next, origin);
         boolean later =
                 next.upgrade() == Upgrade.RESTART || slot.descriptor().upgrade() == Upgrade.RESTART;

@@ -70,13 +70,18 @@ final class SupersededRecords {
         }
         Sent sent = known.byAddress.get(record.address().toString());
         // A log that failed reuses its offsets in the next epoch.
-        boolean superseded =
-                sent != null
-                        && record.visibleAt() <= sent.message().offset()
-                        && sent.message().epoch() == feed.partition().leaderEpoch()
-                        && (sent.anyQos()
-                                || Math.min(record.publishedQos(), sent.subscription().maximumQos())
-                                        == 0);
-        return superseded ? target.restrictedTo(it -> !it.equals(sent.subscription())) : target;
+        if (sent == null
+                || record.visibleAt() > sent.message().offset()
+                || sent.message().epoch() != feed.partition().leaderEpoch()) {
+            return target;
+        }
+        if (sent.anyQos()
+                || Math.min(record.publishedQos(), sent.subscription().maximumQos()) == 0) {
+            return target.restrictedTo(it -> !it.equals(sent.subscription()));
+        }
+        // This older value must be delivered, so the newer ones must follow it again.
+        known.byAddress.remove(sent.message().address());
+        size--;
+        return target;
     }
 }

@@ -121,6 +121,21 @@ class PublisherOrderTest {
     }
 
     @Test
+    void theNewestValueComesLastIfAnOlderOneMustFollowItsRetainedCopy() {
+        world.topics.add("t", 1).partitions().getFirst().forceNanos = 200_000_000;
+        Client subscriber = world.subscribed("s", "t/state", 1);
+        Client publisher = world.connected("p");
+        publisher.publish(World.message("t/state", "1", 1, true, -1));
+        publisher.publish(World.message("t/state", "2", 0, true, -1));
+        world.run(1);
+
+        subscriber.subscribe("t/state", 1);
+        world.run(1_000);
+
+        assertThat(subscriber.payloads()).endsWith("1", "2");
+    }
+
+    @Test
     void aWaitingSubscribeTakesEffectIfTheClientDisconnects() {
         Client client = world.connected("c", false, 3600, 10);
         client.publish("new/topic", "waits for its topic", 1);

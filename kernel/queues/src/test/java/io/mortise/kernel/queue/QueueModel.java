@@ -36,6 +36,9 @@ import java.util.TreeSet;
 
 /** One queue, and a plain list of what it has to hold, under random operations from a seed. */
 final class QueueModel implements ModelTransactions.Outcome {
+    /** The longest time for which a late message stays because a consumer wants it. */
+    private static final long MAX_DISPATCH_MILLIS = 10_000;
+
     private static final int STEPS = 400;
     private static final String[] TOPICS = {"a", "b", "late"};
 
@@ -375,7 +378,7 @@ final class QueueModel implements ModelTransactions.Outcome {
         quiet();
         all.values().stream()
                 .filter(it -> Boolean.TRUE.equals(it.belongs) && it.dueMillis == 0)
-                .forEach(it -> it.deliverableBy(latestMillis()));
+                .forEach(it -> it.deliverableBy(latestMillis() + MAX_DISPATCH_MILLIS));
         QueueCounts counts = world.counts(queue);
         long least = all.values().stream().filter(it -> it.held() && !mayBeGone(it)).count();
         long most = all.values().stream().filter(it -> it.belongs == null || it.held()).count();
@@ -395,7 +398,8 @@ final class QueueModel implements ModelTransactions.Outcome {
     /** A restart may begin a time to live again, for example that of a delayed message. */
     private void postponeDeliverable() {
         for (KnownMessage known : all.values()) {
-            known.deliverableMillis = Math.max(known.deliverableMillis, latestMillis());
+            known.deliverableMillis =
+                    Math.max(known.deliverableMillis, latestMillis() + MAX_DISPATCH_MILLIS);
         }
     }
 

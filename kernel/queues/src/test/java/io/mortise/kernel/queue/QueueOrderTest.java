@@ -107,6 +107,28 @@ class QueueOrderTest {
     }
 
     @Test
+    void aLengthLimitDropsInOrderWhilePartitionsStallOrReadSlowly() {
+        Queue queue = declare(KEEPS_DEAD.withLimits(20, -1, Overflow.DROP_HEAD));
+        TestConsumer dead = TestConsumer.ofDead(world, queue);
+
+        for (int i = 0; i < 600; i += 60) {
+            for (MemoryPartition log : logs) {
+                log.forceNanos = random.nextInt(4) == 0 ? 400_000_000 : 1_000_000;
+                log.readNanos = random.nextInt(1_000_000, 250_000_000);
+                log.cold = random.nextBoolean();
+            }
+            publish(i, i + 60);
+            world.run(500);
+        }
+        for (int i = 0; i < 100; i++) {
+            dead.consumer.acknowledgeUpTo(Long.MAX_VALUE);
+            world.run(1_000);
+        }
+
+        assertThat(dead.payloads()).isEqualTo(numbers(0, 580));
+    }
+
+    @Test
     void theOrderHoldsWhilePartitionsStallInTurn() {
         var consumer = new TestConsumer(world, declare(QueueOptions.DEFAULT), 10_000);
 

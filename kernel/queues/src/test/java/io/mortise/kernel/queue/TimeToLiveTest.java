@@ -67,6 +67,53 @@ class TimeToLiveTest {
     }
 
     @Test
+    void aBurstAfterASlowFlushMayTakeAWhileToReachItsConsumer() {
+        Queue queue = world.declare("q", true, KEEPS.withMessageTtl(0), "t/#");
+        TestConsumer consumer = new TestConsumer(world, queue, 10_000);
+        consumer.most = 0;
+        flushesTake(500);
+        for (int i = 0; i < 2_000; i++) {
+            world.publish("t/a", String.valueOf(i), _ -> {});
+        }
+        world.run(1_500);
+
+        consumer.most = Integer.MAX_VALUE;
+        consumer.consumer.resume();
+        world.run(100);
+
+        assertThat(consumer.got).hasSize(2_000);
+    }
+
+    @Test
+    void aConsumerThatDoesNotReadKeepsNoMessageAlive() {
+        Queue queue = world.declare("q", true, KEEPS.withMessageTtl(0), "t/#");
+        new TestConsumer(world, queue, 10_000).most = 0;
+
+        world.published("t/a", "1");
+        world.run(10);
+        world.published("t/a", "2", "3");
+        world.run(200);
+
+        assertThat(world.counts(queue).dead()).isEqualTo(3);
+    }
+
+    @Test
+    void aMessageThatWasHeldBackForAnotherDiskSurvivesACrash() {
+        world.topics.add("u", 1);
+        world.declare("q", true, KEEPS.withMessageTtl(5_000), "t/#", "u/#");
+        flushesTake(60_000);
+        world.publish("t/a", "never confirmed", _ -> {});
+        world.published("u/a", "held back");
+        world.run(10_000);
+
+        world.crash();
+
+        TestConsumer consumer = new TestConsumer(world, world.find("q"), 10);
+        world.run(100);
+        assertThat(consumer.payloads()).containsExactly("held back");
+    }
+
+    @Test
     void aRequeuedMessageKeepsItsStart() {
         Queue queue = world.declare("q", true, KEEPS.withMessageTtl(200), "t/#");
         TestConsumer consumer = new TestConsumer(world, queue, 1);

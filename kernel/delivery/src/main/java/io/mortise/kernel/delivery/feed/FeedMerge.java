@@ -19,7 +19,7 @@ import java.util.PriorityQueue;
 /**
  * Offers the new records of one event loop's feeds in the order of their stamps. A record waits
  * only if one of its subscribers also reads a partition that is blocked at an earlier stamp; it
- * then blocks its own feed. If that partition makes no progress for a retry delay, it is stalled:
+ * then blocks its own feed. If that partition completes no write for a retry delay, it is stalled:
  * its subscribers are then {@linkplain Subscriber#detach detached}, so that the others do not wait
  * with them. Records without a stamp never wait. Confined to that event loop.
  *
@@ -88,7 +88,8 @@ final class FeedMerge<S> {
         }
 
         private void checkProgress() {
-            if (blockedAt == checkedAt && !isStalled()) {
+            // An input with records only waits for a read or for another input, which soon ends.
+            if (blockedAt == checkedAt && !isStalled() && !hasRecords()) {
                 stalledAt = blockedAt;
                 requestRun();
             }

@@ -42,6 +42,9 @@ public final class ActiveMessages extends MessageSource {
     /** Null if the queue is not ordered by key. */
     private @Nullable KeyOrder order;
 
+    /** The start of the time to live for a late message that a consumer returns unseen. */
+    private long unseenStartMillis;
+
     /** Null until the first message is leased. */
     private @Nullable Leases leases;
 
@@ -162,25 +165,66 @@ public final class ActiveMessages extends MessageSource {
                 return;
             }
         }
+        boolean held = messageAttributes != null && record.offset() >= messageAttributes.heldFrom;
         boolean starts =
-                ttl != TimeToLive.UNLIMITED && TimeToLive.startsOnArrival(queue(), record, live);
-        boolean awaited = starts && dispatcher().consumers().room();
+                ttl != TimeToLive.UNLIMITED
+                        && TimeToLive.startsOnArrival(queue(), record, live || held);
         boolean first = live && atOnce() && (starts || !isExpired(record, true));
         boolean handed =
                 first && (order == null || order.isDeliverable(record)) && hand(null, record);
         if (starts && (!handed || inFlight.has(record.offset()))) {
+            boolean awaited = !handed && dispatcher().consumers().haveCredit();
             startTimeToLive(
-                    record.offset(),
-                    record.startMillis(),
-                    ttl,
-                    queue().nowMillis(),
-                    awaited && !handed);
+                    record.offset(), record.startMillis(), ttl, queue().nowMillis(), awaited);
+            if (handed) {
+                endDispatchTime(record);
+                unseenStartMillis =
+                        Math.max(
+                                unseenStartMillis,
+                                TimeToLive.dispatchStart(
+                                        record.startMillis(), ttl, queue().nowMillis()));
+            }
         }
         if (!handed && isExpired(record, true)) {
             die(record.offset(), DeathReason.EXPIRED);
         } else if (!handed) {
             await(record.offset(), record.startMillis());
             lines.of(Math.min(record.priority(), options().maxPriority())).arrived(record);
+        }
+    }
+
+    /**
+     * Records that the queue leaves a record, and those after it, unread for a stalled partition.
+     */
+    public void holdBack(RecordView record) {
+        if (TimeToLive.shorter(queue(), record.lifetimeMillis()) != TimeToLive.UNLIMITED) {
+            getOrCreateAttributes().heldFrom = record.offset();
+            requireSnapshot();
+        }
+    }
+
+    /**
+     * Starts a delivered message's time to live now, if it was given time to reach its consumer.
+     */
+    private void endDispatchTime(RecordView record) {
+        long start = messageAttributes == null ? 0 : messageAttributes.startMillis(record.offset());
+        long now = Math.max(queue().nowMillis(), record.startMillis());
+        if (start > now) {
+            unseenStartMillis = Math.max(unseenStartMillis, start);
+            getOrCreateAttributes().postpone(record.offset(), start, now);
+        }
+    }
+
+    /**
+     * Gives a message its time to reach a consumer again, because a busy connection returned it.
+     */
+    private void resumeDispatchTime(long offset) {
+        long start =
+                messageAttributes == null
+                        ? OffsetTable.NONE
+                        : messageAttributes.startMillis(offset);
+        if (start != OffsetTable.NONE && unseenStartMillis > Math.max(start, queue().nowMillis())) {
+            getOrCreateAttributes().postpone(offset, start, unseenStartMillis);
         }
     }
 
@@ -204,8 +248,8 @@ public final class ActiveMessages extends MessageSource {
     }
 
     /**
-     * Returns true if a new message may be delivered immediately: no message is ahead of it and
-     * the queue's limits allow a delivery.
+     * Returns true if a new message may be delivered immediately: no message is ahead of it and the
+     * queue's limits allow a delivery.
      */
     private boolean atOnce() {
         if (queue().isFifo()) {
@@ -272,7 +316,7 @@ public final class ActiveMessages extends MessageSource {
                     attributes.expiries.contains(offset)
                             ? attributes.expiries.atMillis(offset) - dueMillis
                             : TimeToLive.UNLIMITED;
-            boolean awaited = dispatcher().consumers().room();
+            boolean awaited = dispatcher().consumers().haveCredit();
             startTimeToLive(offset, dueMillis, TimeToLive.shorter(queue(), own), now, awaited);
         }
     }
@@ -364,8 +408,20 @@ public final class ActiveMessages extends MessageSource {
 
     @Override
     public boolean step(boolean hands) {
+        boolean wasBehind = backlog.progress().behind();
         boolean more = backlog.progress().catchUp();
+        if (wasBehind && !backlog.progress().behind()) {
+            caughtUp();
+        }
         return lines.step(hands) || more;
+    }
+
+    private void caughtUp() {
+        if (messageAttributes != null && messageAttributes.heldFrom != Long.MAX_VALUE) {
+            messageAttributes.heldFrom = Long.MAX_VALUE;
+            requireSnapshot();
+        }
+        queue().trim();
     }
 
     @Override
@@ -411,6 +467,7 @@ public final class ActiveMessages extends MessageSource {
         }
         if (taken && from != null) {
             from.remove(record.offset());
+            endDispatchTime(record);
         }
         if (taken && !inFlight.has(record.offset())) {
             done(record.offset()); // No consumer is authorized to read the message.
@@ -544,6 +601,8 @@ public final class ActiveMessages extends MessageSource {
         }
         if (counts) {
             countReturn(offset);
+        } else if (inFlight.returns(offset) == 0) {
+            resumeDispatchTime(offset);
         }
         long delayMillis = how.delayMillis(options().retryDelay(), inFlight.counted(offset));
         if (delayMillis > 0) {

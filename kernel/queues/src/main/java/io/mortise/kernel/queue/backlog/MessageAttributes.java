@@ -33,6 +33,12 @@ final class MessageAttributes {
     /** The starts of the {@link TimeToLive}, for messages whose own time is not the start. */
     private final OffsetTable starts = new OffsetTable();
 
+    /**
+     * The offset from which the queue has held records back for a stalled partition, so that their
+     * time to live has not started. {@link Long#MAX_VALUE} if there are none.
+     */
+    long heldFrom = Long.MAX_VALUE;
+
     /** The due times of delayed messages. */
     final MessageTimes dues;
 
@@ -185,6 +191,7 @@ final class MessageAttributes {
         dues.write(out);
         expiries.write(out);
         starts.write(out, start -> start);
+        out.writeLong(heldFrom);
     }
 
     /** Reads the output of {@link #write}, keeping only the messages in {@code left}. */
@@ -206,8 +213,9 @@ final class MessageAttributes {
                 });
         read(in, left, dues::add);
         read(in, left, expiries::add);
-        if (in.isReadable()) { // Releases up to 0.5.0 did not write this table.
+        if (in.isReadable()) { // Releases up to 0.5.0 did not write these fields.
             read(in, left, starts::put);
+            heldFrom = in.readLong();
         }
     }
 

@@ -20,8 +20,16 @@ final class TimeToLive {
 
     private static final int IGNORED_FRACTION = 100;
 
-    /** The minimum time for a dispatch run to bring a message to a consumer that has capacity. */
-    private static final long DISPATCH_MILLIS = 100;
+    /**
+     * The bounds of the time for which a message stays if a consumer wants it. After a slow flush,
+     * all messages arrive at once, and the consumer's connection needs a while for them.
+     */
+    private static final long MIN_DISPATCH_MILLIS = 100;
+
+    private static final long MAX_DISPATCH_MILLIS = 10_000;
+
+    /** Between these bounds, the time is this multiple of the message's delay. */
+    private static final int DELAY_FACTOR = 5;
 
     private TimeToLive() {}
 
@@ -42,18 +50,25 @@ final class TimeToLive {
                 : live && queue.overTopic();
     }
 
+    /** Returns the start that leaves a message enough time to reach a consumer that wants it. */
+    static long dispatchStart(long recordMillis, long ttlMillis, long now) {
+        long delay = Math.clamp(now - recordMillis, 0, MAX_DISPATCH_MILLIS);
+        long dispatch = Math.clamp(DELAY_FACTOR * delay, MIN_DISPATCH_MILLIS, MAX_DISPATCH_MILLIS);
+        return now + Math.max(0, dispatch - ttlMillis);
+    }
+
     /**
      * Returns the start of the time to live of a message that has become deliverable now.
      *
      * @param recordMillis the later of the message's timestamp and its due time
-     * @param awaitsDispatch true if a consumer has capacity but cannot get the message at once
+     * @param awaitsDispatch true if a consumer wants the message but cannot get it at once
      */
     static long start(
             QueueState queue, long recordMillis, long ttlMillis, long now, boolean awaitsDispatch) {
         // The bound keeps a wall clock that was set back from prolonging every later message.
-        long previous = Math.min(queue.limits().latestStartMillis(), now + DISPATCH_MILLIS);
+        long previous = Math.min(queue.limits().latestStartMillis(), now + MAX_DISPATCH_MILLIS);
         long start = Math.max(recordMillis, previous);
-        long earliest = awaitsDispatch ? now + Math.max(0, DISPATCH_MILLIS - ttlMillis) : now;
+        long earliest = awaitsDispatch ? dispatchStart(recordMillis, ttlMillis, now) : now;
         if (earliest - start > ttlMillis / IGNORED_FRACTION) {
             start = earliest;
             queue.limits().setLatestStartMillis(start);

@@ -347,12 +347,15 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
 
     /** Returns true if this consumer has capacity for a message. */
     boolean room() {
-        boolean wanted = takes() || !cancelled && unsettled.size() < prefetch;
-        return wanted
+        return hasCredit()
                 && !paused
-                && !closed
                 && lastTag - takenTag < MAX_UNDER_WAY
                 && bytesUnderWay < MAX_BYTES_UNDER_WAY;
+    }
+
+    /** Returns true if the consumer wants another message, even if its connection is busy. */
+    boolean hasCredit() {
+        return !closed && (takes() || (!cancelled && unsettled.size() < prefetch));
     }
 
     boolean mayRead(Address address) {

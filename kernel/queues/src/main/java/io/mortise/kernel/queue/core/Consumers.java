@@ -173,6 +173,21 @@ public final class Consumers {
         cancelled(consumer);
     }
 
+    /**
+     * Returns true if an eligible consumer wants another message, even if it cannot be sent yet.
+     */
+    public boolean haveCredit() {
+        if (room()) {
+            return true;
+        }
+        for (int i = 0; i < all.size(); i++) {
+            if (isTurnOf(all.get(i)) && all.get(i).hasCredit()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns true if a consumer has capacity and no memory reservation is pending. */
     public boolean room() {
         if (memory != null && memory.waits()) {

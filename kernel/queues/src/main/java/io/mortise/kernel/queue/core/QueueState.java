@@ -337,8 +337,17 @@ public final class QueueState {
         }
     }
 
-    /** Drops the oldest messages while the queue exceeds its length limit. */
+    /**
+     * Drops the oldest messages while the queue exceeds its length limit. It waits while a
+     * partition may have older messages that the queue has not read.
+     */
     public void trim() {
+        if (limits().overflows()
+                && isFifo()
+                && dispatcher().hasSeveralSources()
+                && dispatcher().isSearching()) {
+            return;
+        }
         while (limits().overflows()) {
             MessageSource oldest = dispatcher().oldest();
             if (oldest == null) {

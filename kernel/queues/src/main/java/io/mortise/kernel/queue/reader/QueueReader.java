@@ -307,6 +307,7 @@ public final class QueueReader implements QueueState.Owner, IdleCheckpoint.Membe
         Backlog backlog = backlogs.get(feed.key());
         if (backlog != null && !backlog.progress().behind() && !state.ended()) {
             backlog.progress().detach(feed, record);
+            backlog.active().holdBack(record);
             dispatchIfPending(backlog);
         }
     }

@@ -175,7 +175,7 @@ final class LocalClusterCommand implements Callable<Integer> {
         print(
                 """
 
-                Only the active node accepts connections, so give clients all three addresses.
+                Every node accepts connections. Give clients all three addresses, since any may die.
                 In a second terminal, write a message:
                   echo hello | kcat -P -b %1$s -t demo
                 Kill the active node, and read the message from the next one:

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.protocol;
 
+import io.mortise.spi.broker.Broker;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 
@@ -39,6 +40,22 @@ public interface Connection {
      */
     default @Nullable X509Certificate certificate() {
         return null; // default for a connection without TLS
+    }
+
+    /**
+     * Returns the address that the node which the client reached advertises for this listener, if
+     * that is another node of the cluster and relays the connection. Otherwise returns null. On a
+     * relayed connection, the channel's own addresses are those of the link between the nodes.
+     */
+    default Broker.@Nullable Endpoint relayEndpoint() {
+        return null; // default for a direct connection
+    }
+
+    /**
+     * Returns true if a file region that is written to the channel is sent without being copied.
+     */
+    default boolean supportsSendFile() {
+        return !encrypted();
     }
 
     /**

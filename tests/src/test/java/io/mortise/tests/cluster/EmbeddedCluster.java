@@ -64,6 +64,7 @@ final class EmbeddedCluster implements AutoCloseable {
     private final String config;
     private final BiConsumer<Integer, EmbeddedBroker.Builder> customizer;
     private String peers = "";
+    private String key = "";
     private final List<Integer> kafkaPorts = NODES.stream().map(_ -> FreePorts.next()).toList();
     private final Map<Integer, EmbeddedBroker> running = new TreeMap<>();
 
@@ -89,6 +90,15 @@ final class EmbeddedCluster implements AutoCloseable {
                         .collect(Collectors.joining(", "));
     }
 
+    /** Makes the nodes that start from now on use TLS between them. */
+    EmbeddedCluster withKey() {
+        Path file = folder.resolve("cluster.key");
+        var output = new PrintWriter(new StringWriter());
+        Main.run(output, output, "cluster", "key", file.toString());
+        key = ", key: '" + file + "'";
+        return this;
+    }
+
     EmbeddedCluster start() throws IOException, InterruptedException {
         for (int id : NODES) {
             start(id);
@@ -100,8 +110,8 @@ final class EmbeddedCluster implements AutoCloseable {
     EmbeddedBroker start(int id) throws IOException, InterruptedException {
         // The long timeout avoids elections while other test JVMs take the processors.
         String section =
-                "nodeId: %d\ncluster: {peers: [%s], preview: true, electionTimeoutMillis: 2000}\n"
-                        .formatted(id, peers);
+                "nodeId: %d\ncluster: {peers: [%s], preview: true, electionTimeoutMillis: 2000%s}\n"
+                        .formatted(id, peers, key);
         EmbeddedBroker.Builder builder =
                 builder(data(id)).port("kafka", kafkaPorts.get(id)).config(section + config);
         customizer.accept(id, builder);
@@ -147,6 +157,10 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Returns the id of a node that is not active. */
     int passive() {
         return (awaitActive() + 1) % NODES.size();
+    }
+
+    EmbeddedBroker node(int id) {
+        return requireNonNull(running.get(id));
     }
 
     EmbeddedBroker active() {

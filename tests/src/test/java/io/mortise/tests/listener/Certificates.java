@@ -15,13 +15,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** An authority, ca.crt, and certificates for this machine that it signs, made by openssl. */
-final class Certificates {
+public final class Certificates {
     /** What openssl's {@code -newkey} takes for the quickest kind of key. */
-    static final String EC = "ec -pkeyopt ec_paramgen_curve:P-256";
+    public static final String EC = "ec -pkeyopt ec_paramgen_curve:P-256";
 
     private final Path folder;
 
-    Certificates(Path folder) throws IOException, InterruptedException {
+    public Certificates(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
         Programs.run(
                 folder,
@@ -29,7 +29,7 @@ final class Certificates {
     }
 
     /** Makes NAME.crt and NAME.key, the key in PKCS#8. */
-    X509Certificate issue(String name, String keyKind, int days) throws Exception {
+    public X509Certificate issue(String name, String keyKind, int days) throws Exception {
         Programs.run(
                 folder,
                 ("openssl req -x509 -nodes -CA ca.crt -CAkey ca.key -subj /CN=%1$s -keyout %1$s.key"

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs the programs that {@code ./mortise test} installs. */
-final class Programs {
+public final class Programs {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private Programs() {}
@@ -38,7 +38,7 @@ final class Programs {
     }
 
     /** The same, which must end well; gives what it printed. */
-    static String run(Path folder, String line) throws IOException, InterruptedException {
+    public static String run(Path folder, String line) throws IOException, InterruptedException {
         Result result = attempt(folder, line);
         assertThat(result.exit()).as("%s: %s", line, result.output()).isZero();
         return result.output();

@@ -205,7 +205,7 @@ final class ActiveServices {
     /**
      * Returns a refusal if a listener must not bind to its configured addresses, otherwise null.
      */
-    @Nullable Refusal judge(BrokerConfig configured, String listener) {
+    private @Nullable Refusal judge(BrokerConfig configured, String listener) {
         return ListenerGuard.check(
                 options.config(), configured.listener(listener), security.hasUsers());
     }

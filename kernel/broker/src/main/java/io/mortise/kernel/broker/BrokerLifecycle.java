@@ -38,6 +38,7 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
+import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.EngineCatalog;
@@ -106,6 +107,9 @@ final class BrokerLifecycle implements AutoCloseable {
     private final NodeServices node;
     private volatile @Nullable BrokerTopics topics;
     private volatile @Nullable ActiveServices active;
+
+    /** Null on a single node. */
+    private volatile @Nullable MemberRelay relay;
 
     /**
      * Connects one opening of a cluster's member to its supervisor.
@@ -199,8 +203,19 @@ final class BrokerLifecycle implements AutoCloseable {
                 node.topics().all().stream()
                         .map(BrokerTopic::opened)
                         .toArray(CompletableFuture<?>[]::new);
-        return member().connect(logs.logs(), describe(lastFailure))
-                .thenCombine(CompletableFuture.allOf(opening), (members, _) -> members);
+        CompletionStage<List<Member>> founded =
+                member().connect(logs.logs(), describe(lastFailure));
+        relay =
+                closings.add(
+                        new MemberRelay(
+                                member(),
+                                options.config(),
+                                listeners,
+                                metadata,
+                                scheduler,
+                                this::isReady),
+                        MemberRelay::close);
+        return founded.thenCombine(CompletableFuture.allOf(opening), (members, _) -> members);
     }
 
     private NodeDescription describe(@Nullable String lastFailure) {
@@ -233,6 +248,7 @@ final class BrokerLifecycle implements AutoCloseable {
     /** Starts serving clients. If this fails, the caller must close the node. */
     void activate() throws IOException, InterruptedException {
         if (cluster != null) {
+            Objects.requireNonNull(relay).activate();
             logs.logs().promote();
             plugins.refreshDesiredStates();
         }
@@ -248,6 +264,7 @@ final class BrokerLifecycle implements AutoCloseable {
      */
     void abandon() {
         readiness.stopping();
+        Objects.requireNonNull(relay).close();
         listeners.disconnectAll();
         plugins.skipDraining();
         try {
@@ -373,7 +390,11 @@ final class BrokerLifecycle implements AutoCloseable {
     private Listeners openListeners() {
         return new Listeners(
                 protocol -> new ConfiguredListeners(options, config.read()).of(protocol),
-                (name, _) -> started(active).judge(config.read(), name),
+                (name, _) ->
+                        ListenerGuard.check(
+                                options.config(),
+                                config.read().listener(name),
+                                !metadata.image().users().isEmpty()),
                 clock,
                 scheduler,
                 metrics.kernel());

@@ -9,6 +9,7 @@ import io.mortise.kernel.cluster.member.Members;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.peer.ClusterKey;
+import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.ratis.RatisGroupLog;
 import io.mortise.kernel.cluster.replication.ReplicationOptions;
 import io.mortise.kernel.cluster.replication.Replicator;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -165,6 +167,11 @@ public final class ClusterNode implements AutoCloseable {
                                                 it.id(),
                                                 it.commitIndex() < 0 ? -1 : it.commitIndex() + 1))
                         .toList());
+    }
+
+    /** Returns the peer link. Call it after {@link #connect}. */
+    public PeerLink link() {
+        return Objects.requireNonNull(members).link();
     }
 
     private List<PeerStatus> peers() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
@@ -87,6 +88,23 @@ final class AcceptedConnection implements Connection {
 
     @Override
     public @Nullable X509Certificate certificate() {
+        RelayHeader relayed = RelayIntake.header(channel);
+        return relayed == null ? certificate(channel) : relayed.certificate();
+    }
+
+    @Override
+    public @Nullable Endpoint relayEndpoint() {
+        RelayHeader relayed = RelayIntake.header(channel);
+        return relayed == null ? null : relayed.endpoint(listener());
+    }
+
+    @Override
+    public boolean supportsSendFile() {
+        return !encrypted() && channel.pipeline().get(TunnelTls.class) == null;
+    }
+
+    /** Returns the certificate of a channel's TLS peer, or null if there is none. */
+    static @Nullable X509Certificate certificate(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         try {
             return tls == null

@@ -89,6 +89,10 @@ final class Claim {
         return request.spec().name();
     }
 
+    ListenerSpec spec() {
+        return request.spec();
+    }
+
     ListenerSettings settings() {
         return settings;
     }

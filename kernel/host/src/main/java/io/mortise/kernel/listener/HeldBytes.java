@@ -52,6 +52,11 @@ class HeldBytes extends ChannelInboundHandlerAdapter {
         ctx.pipeline().remove(this);
     }
 
+    /** Returns true if the connection has closed or was handed over. */
+    final boolean hasEnded() {
+        return ended;
+    }
+
     /** Releases the buffered bytes and prevents a later handover. */
     final void forget() {
         ended = true;

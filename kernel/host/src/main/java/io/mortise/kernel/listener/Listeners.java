@@ -10,6 +10,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.protocol.Detector;
+import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.runtime.Scheduler;
@@ -28,6 +29,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +47,7 @@ import java.util.stream.Collectors;
  */
 public final class Listeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+    private static final String RELAY = "$relay";
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long UNDECIDED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -217,6 +220,80 @@ public final class Listeners implements AutoCloseable {
         return claims.stream().filter(it -> it.protocol().equals(protocol)).toList().reversed();
     }
 
+    /** Returns the newest claim on a listener, or null. Takes no lock. */
+    @Nullable Claim newestClaim(String listener) {
+        return claims.stream()
+                .filter(it -> it.name().equals(listener))
+                .reduce((_, later) -> later)
+                .orElse(null);
+    }
+
+    Transport transport() {
+        return transport;
+    }
+
+    /** Returns what the running plugins listen for, ordered by protocol. */
+    public List<ListenerSpec> protocols() {
+        Map<String, ListenerSpec> byName = new TreeMap<>();
+        claims.forEach(claim -> byName.put(claim.protocol(), claim.spec()));
+        return List.copyOf(byName.values());
+    }
+
+    /**
+     * Gives a relay the ports of exactly these protocols' listeners.
+     *
+     * @return why some of the listeners could not be opened
+     */
+    synchronized List<Refusal> relay(ConnectionRelay relay, List<ListenerSpec> protocols) {
+        List<Refusal> failures = new ArrayList<>();
+        Map<Port, List<Endpoint>> wanted = new HashMap<>();
+        for (ListenerSpec spec : protocols) {
+            settings.apply(spec.name())
+                    .forEach(
+                            (name, listener) -> {
+                                try {
+                                    if (listener.enabled()) {
+                                        Port port = relayPort(spec, name, listener);
+                                        wanted.computeIfAbsent(port, _ -> new ArrayList<>())
+                                                .add(
+                                                        endpoint(
+                                                                name,
+                                                                listener,
+                                                                port.addresses()
+                                                                        .getFirst()
+                                                                        .getAddress(),
+                                                                port.number()));
+                                    }
+                                } catch (RefusedException refused) {
+                                    failures.add(refused.refusal());
+                                }
+                            });
+        }
+        for (Port port : ports()) {
+            port.relay(relay, wanted.getOrDefault(port, List.of()));
+            closeIfAbandoned(port);
+        }
+        return failures;
+    }
+
+    private Port relayPort(ListenerSpec spec, String name, ListenerSettings wanted) {
+        Port port = byListener.get(name);
+        if (port == null) {
+            port = openPort(spec, Detector.ANY, name, wanted);
+            byListener.put(name, port);
+            LOG.info("Listener '{}' relays to the active node on {}", name, text(port.addresses()));
+        }
+        return port;
+    }
+
+    /** See {@link ConnectionRelay#handOverPorts}. */
+    synchronized Registration endRelay() {
+        List<Port> held = ports().stream().filter(Port::endRelay).toList();
+        held.forEach(port -> port.hold(RELAY));
+        refreshEndpoints();
+        return () -> release(RELAY, held);
+    }
+
     /** Claims all listeners of a protocol for one run of a plugin, or none if one fails. */
     synchronized Registration claim(Claim.Request request) {
         List<Claim> made = new ArrayList<>();
@@ -238,7 +315,7 @@ public final class Listeners implements AutoCloseable {
             port =
                     byListener.containsKey(name)
                             ? byListener.get(name)
-                            : openPort(request, name, wanted);
+                            : openPort(request.spec(), request.detector(wanted), name, wanted);
         }
         var claim = new Claim(request, name, wanted, port, clock, metrics);
         claims.add(claim);
@@ -269,8 +346,10 @@ public final class Listeners implements AutoCloseable {
         }
     }
 
-    private Port openPort(Claim.Request request, String name, ListenerSettings wanted) {
-        int number = wanted.port() == -1 ? request.spec().defaultPort() : wanted.port();
+    /** Opens a listener's port, or returns the port of another listener that it may share. */
+    private Port openPort(
+            ListenerSpec spec, Detector detector, String name, ListenerSettings wanted) {
+        int number = wanted.port() == -1 ? spec.defaultPort() : wanted.port();
         for (Map.Entry<String, Port> owner : byListener.entrySet()) {
             Port port = owner.getValue();
             if (PortSharing.overlap(wanted, port.settings()) && port.closeSecond(number)) {
@@ -283,7 +362,6 @@ public final class Listeners implements AutoCloseable {
             if (number != 0
                     && port.number() == number
                     && PortSharing.overlap(wanted, port.settings())) {
-                Detector detector = request.detector(wanted);
                 Claim alike =
                         port.current().stream()
                                 .filter(claim -> claim.detector().equals(detector))
@@ -303,8 +381,8 @@ public final class Listeners implements AutoCloseable {
                         new FirstFrameTimeouts(clock, UNDECIDED_NANOS, metrics.overdue()));
         try {
             bindAll(name, wanted, number, port);
-            if (request.spec().secondPortOffset() != 0) {
-                bindSecond(name, port, port.number() + request.spec().secondPortOffset());
+            if (spec.secondPortOffset() != 0) {
+                bindSecond(name, port, port.number() + spec.secondPortOffset());
             }
             return port;
         } catch (RefusedException refused) {
@@ -437,6 +515,9 @@ public final class Listeners implements AutoCloseable {
     }
 
     private static void addEndpoint(String name, Port port, List<Endpoint> endpoints) {
+        port.relayedEndpoints().stream()
+                .filter(it -> it.listener().equals(name))
+                .forEach(endpoints::add);
         for (Claim claim : port.current()) {
             if (claim.name().equals(name)) {
                 endpoints.add(

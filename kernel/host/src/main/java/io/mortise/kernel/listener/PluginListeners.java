@@ -62,13 +62,22 @@ public final class PluginListeners implements Registration {
         if (closed) {
             throw new RefusedException(Reason.SHUTTING_DOWN, "plugin '" + id + "' was stopped");
         }
+        startLoops();
+        Registration claim = listeners.claim(new Claim.Request(this, spec, acceptor));
+        claims.add(claim);
+        return claim;
+    }
+
+    synchronized void startLoops() {
         if (group == null) {
             group = listeners.group(loops, threads);
             watch = listeners.watch(id, group, channels);
         }
-        Registration claim = listeners.claim(new Claim.Request(this, spec, acceptor));
-        claims.add(claim);
-        return claim;
+    }
+
+    /** Makes {@link #close} close an outgoing channel of one of the loops. */
+    void track(Channel channel) {
+        channels.add(channel);
     }
 
     /** Visits every client that is connected to this plugin. */

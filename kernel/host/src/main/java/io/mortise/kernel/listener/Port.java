@@ -4,6 +4,7 @@ package io.mortise.kernel.listener;
 
 import static java.util.Comparator.comparing;
 
+import io.mortise.spi.broker.Broker.Endpoint;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -12,6 +13,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.ServerSocketChannel;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,11 @@ final class Port {
     private final List<Channel> servers = new ArrayList<>();
     private final List<Claim> claims = new ArrayList<>();
     private final Set<String> holders = new HashSet<>();
+
+    /** The relay and the listeners for which it accepts connections, or null if it does not. */
+    private volatile @Nullable Relayed relayed;
+
+    private record Relayed(ConnectionRelay relay, List<Endpoint> endpoints) {}
 
     /** The newest claim of each listener. A claim that accepts any protocol comes last. */
     private volatile List<Claim> current = List.of();
@@ -121,6 +128,30 @@ final class Port {
         refresh();
     }
 
+    /** Lets a relay accept this port's connections, or none if {@code endpoints} is empty. */
+    void relay(ConnectionRelay relay, List<Endpoint> endpoints) {
+        relayed = endpoints.isEmpty() ? null : new Relayed(relay, List.copyOf(endpoints));
+        refresh();
+    }
+
+    /** Ends relaying, and returns true if the port had a relay. */
+    boolean endRelay() {
+        boolean had = relayed != null;
+        relayed = null;
+        refresh();
+        return had;
+    }
+
+    /** Returns the endpoints of the listeners that are relayed. */
+    List<Endpoint> relayedEndpoints() {
+        Relayed now = relayed;
+        return now == null ? List.of() : now.endpoints();
+    }
+
+    private boolean accepts() {
+        return !current.isEmpty() || relayed != null;
+    }
+
     void hold(String pluginId) {
         holders.add(pluginId);
     }
@@ -129,9 +160,11 @@ final class Port {
         holders.remove(pluginId);
     }
 
-    /** Returns true if the port has no claims and is not held open for a plugin upgrade. */
+    /**
+     * Returns true if the port has no claims or relay, and is not held open for a plugin upgrade.
+     */
     boolean abandoned() {
-        return claims.isEmpty() && holders.isEmpty();
+        return claims.isEmpty() && holders.isEmpty() && relayed == null;
     }
 
     void sweep() {
@@ -150,8 +183,7 @@ final class Port {
             newest.put(claim.name(), claim);
         }
         current = newest.values().stream().sorted(comparing(Claim::takesAll)).toList();
-        boolean accept = !current.isEmpty();
-        servers.forEach(server -> server.config().setAutoRead(accept));
+        servers.forEach(server -> server.config().setAutoRead(accepts()));
     }
 
     /** Dispatches the connections that a server socket accepts. */
@@ -169,6 +201,11 @@ final class Port {
             child.config().setOption(ChannelOption.SO_KEEPALIVE, true);
             child.pipeline().addLast(LingeringClose.INSTANCE);
             List<Claim> takers = current;
+            Relayed relay = relayed;
+            if (relay != null) {
+                relay.relay().take(child, entrance, relay.endpoints());
+                return;
+            }
             switch (takers.size()) {
                 case 0 -> child.unsafe().closeForcibly();
                 case 1 -> takers.getFirst().take(child, entrance);
@@ -186,7 +223,7 @@ final class Port {
             ctx.channel().config().setAutoRead(false);
             ctx.executor()
                     .schedule(
-                            () -> ctx.channel().config().setAutoRead(!current.isEmpty()),
+                            () -> ctx.channel().config().setAutoRead(accepts()),
                             1,
                             TimeUnit.SECONDS);
         }

@@ -64,7 +64,8 @@ final class ProtocolChoice extends HeldBytes {
         }
     }
 
-    private void move(ChannelHandlerContext ctx, Claim claim) {
+    /** Moves the connection to the plugin of a claim. */
+    void move(ChannelHandlerContext ctx, Claim claim) {
         moving = true;
         pending.done();
         Channel channel = ctx.channel();

@@ -60,6 +60,7 @@ final class WebSocketHandOver {
         pipeline.addLast(held);
         for (ChannelHandler handler : handlers.reversed()) {
             if (handler instanceof LingeringClose
+                    || handler instanceof TunnelTls
                     || handler instanceof TlsFailures
                     || handler instanceof ProtocolChoice) {
                 break;

@@ -146,6 +146,10 @@ public final class Members implements AutoCloseable {
         return founded;
     }
 
+    public PeerLink link() {
+        return link;
+    }
+
     /** Returns the status of every other node, sorted by node id. Does not block. */
     public List<PeerStatus> peers() {
         return monitors.stream().map(PeerMonitor::status).toList();
@@ -264,17 +268,14 @@ public final class Members implements AutoCloseable {
 
         @Override
         public byte[] respond(FrameKind kind, byte[] request) {
-            return switch (kind) {
-                case STATUS ->
-                        new StatusResponse(
-                                        self.nodeId(),
-                                        self.directoryId(),
-                                        self.peers(),
-                                        store.members(),
-                                        clock.wallMillis(),
-                                        report())
-                                .encode();
-            };
+            return new StatusResponse(
+                            self.nodeId(),
+                            self.directoryId(),
+                            self.peers(),
+                            store.members(),
+                            clock.wallMillis(),
+                            report())
+                    .encode();
         }
 
         /** A failure here must not hide this node's identity from the other nodes. */

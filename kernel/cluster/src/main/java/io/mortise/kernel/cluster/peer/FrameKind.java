@@ -5,7 +5,12 @@ package io.mortise.kernel.cluster.peer;
 /** The purpose of a frame on the peer link. A response has the kind of its request. */
 public enum FrameKind {
     /** Asks for a node's identity, member list and report. */
-    STATUS(1);
+    STATUS(1),
+
+    /**
+     * Asks the active node to serve a client. After a positive response, the client's bytes follow.
+     */
+    RELAY(2);
 
     private final int code;
 

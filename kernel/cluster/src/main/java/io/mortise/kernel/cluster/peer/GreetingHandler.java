@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.peer;
 
+import io.mortise.kernel.listener.TunnelTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class GreetingHandler extends ByteToMessageDecoder {
             throw PeerException.incompatible(mismatch);
         }
         if (tls != null) {
-            context.pipeline().addAfter(context.name(), null, new SslHandler(engine(tls)));
+            context.pipeline().addAfter(context.name(), null, new TunnelTls(engine(tls)));
         }
         context.fireUserEventTriggered(GREETED);
         context.pipeline().remove(this);

@@ -3,7 +3,10 @@
 package io.mortise.kernel.cluster.peer;
 
 import io.mortise.kernel.cluster.peer.FrameCodec.Frame;
+import io.mortise.kernel.cluster.peer.RelayResponse.Outcome;
 import io.mortise.kernel.listener.DedicatedLoop;
+import io.mortise.kernel.listener.RelayIntake;
+import io.mortise.kernel.listener.RelayTarget;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.netty.bootstrap.ServerBootstrap;
@@ -23,6 +26,8 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLContext;
@@ -43,7 +48,10 @@ public final class PeerLink implements AutoCloseable {
 
     /** Answers the requests of other nodes. */
     public interface Responder {
-        /** Returns the payload of the response. Runs on the event loop and must not block. */
+        /**
+         * Returns the payload of the response to a request other than a relay. Runs on the event
+         * loop and must not block.
+         */
         byte[] respond(FrameKind kind, byte[] request);
     }
 
@@ -52,8 +60,11 @@ public final class PeerLink implements AutoCloseable {
     private final Duration idleTimeout;
     private final DedicatedLoop loop;
 
-    /** The number of accepted connections. Accessed only on the event loop. */
-    private int connections;
+    /** The accepted connections, without those that were handed to plugins. */
+    private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
+
+    /** Null while this node serves no clients. */
+    private volatile @Nullable RelayIntake intake;
 
     private PeerLink(@Nullable ClusterKey key, Responder responder, Duration idleTimeout) {
         this.tls = key == null ? null : key.newContext();
@@ -131,13 +142,14 @@ public final class PeerLink implements AutoCloseable {
 
     private void accept(Channel channel) {
         loop.track(channel);
-        if (connections >= MAX_CONNECTIONS) {
-            LOG.debug("Closing {}: the peer link has {} connections", channel, connections);
+        if (connections.size() >= MAX_CONNECTIONS) {
+            LOG.debug("Closing {}: the peer link has {} connections", channel, MAX_CONNECTIONS);
             var _ = channel.close();
             return;
         }
-        connections++;
-        channel.closeFuture().addListener(_ -> connections--);
+        connections.add(channel);
+        channel.closeFuture().addListener(_ -> connections.remove(channel));
+        RelayIntake.prepare(channel);
         // The timeout follows the codec, so only a complete frame resets it. It therefore also
         // limits the greeting, the TLS handshake and a frame that arrives byte by byte.
         channel.pipeline()
@@ -157,6 +169,16 @@ public final class PeerLink implements AutoCloseable {
         return new PeerClient(loop, tls, host, port, timeout);
     }
 
+    /** Returns the way to relay connections to a node. May block to resolve the host name. */
+    public RelayTarget relayTarget(int nodeId, String host, int port) {
+        return new PeerRelayTarget(nodeId, new InetSocketAddress(host, port), tls);
+    }
+
+    /** Starts to serve the connections that other nodes relay. */
+    public void serveRelayed(RelayIntake clients) {
+        intake = clients;
+    }
+
     /** Closes the port and all connections, and joins the event loop. */
     @Override
     public void close() {
@@ -171,11 +193,58 @@ public final class PeerLink implements AutoCloseable {
                 var _ = context.close();
                 return;
             }
-            byte[] response = responder.respond(request.kind(), request.payload());
-            context.writeAndFlush(new Frame(request.kind(), response))
+            if (request.kind() == FrameKind.RELAY) {
+                relay(context, request.payload());
+            } else {
+                respond(
+                        context,
+                        request.kind(),
+                        responder.respond(request.kind(), request.payload()),
+                        () -> {});
+            }
+        }
+
+        private void relay(ChannelHandlerContext context, byte[] header) {
+            RelayIntake clients = intake;
+            try {
+                if (clients == null) {
+                    throw new RefusedException(Reason.NOT_READY, "it does not serve clients");
+                }
+                RelayIntake.Admission admission = clients.admit(header);
+                respond(
+                        context,
+                        FrameKind.RELAY,
+                        new RelayResponse(Outcome.ACCEPTED, "").encode(),
+                        () -> handOver(context.channel(), admission));
+            } catch (RefusedException refused) {
+                Outcome outcome =
+                        refused.refusal().reason() == Reason.NOT_READY
+                                ? Outcome.RETRY
+                                : Outcome.REFUSED;
+                respond(
+                        context,
+                        FrameKind.RELAY,
+                        new RelayResponse(outcome, refused.refusal().message()).encode(),
+                        () -> {});
+            }
+        }
+
+        /** The other node sends nothing before it has the response, so the codec holds no bytes. */
+        private void handOver(Channel channel, RelayIntake.Admission admission) {
+            connections.remove(channel);
+            channel.pipeline().remove(this).remove(ReadTimeoutHandler.class);
+            channel.pipeline().remove(FrameCodec.class);
+            admission.serve(channel);
+        }
+
+        private void respond(
+                ChannelHandlerContext context, FrameKind kind, byte[] response, Runnable then) {
+            context.writeAndFlush(new Frame(kind, response))
                     .addListener(
                             written -> {
-                                if (!written.isSuccess()) {
+                                if (written.isSuccess()) {
+                                    then.run();
+                                } else {
                                     exceptionCaught(context, written.cause());
                                 }
                             });

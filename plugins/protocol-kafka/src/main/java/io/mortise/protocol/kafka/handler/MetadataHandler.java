@@ -87,7 +87,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     /**
      * Returns the nodes to advertise. Producers and consumers learn all of them, so that they find
      * the next active node. A request for no topics gets only this node, because the admin client
-     * sends ListGroups to every node of that response and fails if a passive one does not answer.
+     * sends ListGroups and ListTransactions to every node of that response, each of which would
+     * relay them to this one.
      */
     private List<Broker.Node> nodes(Request<MetadataRequestData> request) {
         List<MetadataRequestTopic> asked = request.message().topics();

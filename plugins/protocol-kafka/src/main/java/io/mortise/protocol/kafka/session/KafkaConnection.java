@@ -143,7 +143,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
 
     /** Returns true if files can be sent with sendfile, which is impossible with TLS. */
     public boolean sendFile() {
-        return !connection.encrypted();
+        return connection.supportsSendFile();
     }
 
     /** Returns the connection's buffer allocator. */

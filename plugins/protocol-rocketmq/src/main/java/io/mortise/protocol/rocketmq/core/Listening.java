@@ -50,8 +50,12 @@ public final class Listening {
         }
     }
 
-    /** Returns the advertised endpoint of the listener that accepted the connection. */
+    /** Returns the advertised endpoint of the listener that the client reached, on any node. */
     public static Broker.Endpoint endpoint(Broker broker, Connection connection) {
+        Broker.Endpoint reached = connection.relayEndpoint();
+        if (reached != null) {
+            return reached;
+        }
         for (Broker.Endpoint endpoint : broker.self().endpoints()) {
             if (endpoint.listener().equals(connection.listener())) {
                 return endpoint;

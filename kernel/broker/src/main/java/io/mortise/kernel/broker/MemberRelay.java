@@ -1,0 +1,194 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.ListenerConfig;
+import io.mortise.kernel.listener.ConnectionRelay;
+import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.listener.RelayIntake;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.PluginDefinitions;
+import io.mortise.spi.Registration;
+import io.mortise.spi.protocol.Detector;
+import io.mortise.spi.protocol.ListenerSpec;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets a cluster's member accept clients in either role. The active node stores in the metadata
+ * what its plugins listen for. A passive node runs no protocol, so it opens its own listeners by
+ * that list, and relays their connections. Thread-safe.
+ */
+final class MemberRelay implements AutoCloseable {
+    /** The owner of the definition. It is not a valid plugin id, so no plugin sees it. */
+    private static final String OWNER = "$listeners";
+
+    private static final String NAME = "protocols";
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A listener that could not be opened is tried again after this many checks. */
+    private static final int CHECKS_PER_RETRY = 100;
+
+    private static final ObjectMapper JSON =
+            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /** The part of a {@link ListenerSpec} that a relay needs. */
+    record Protocol(String name, int defaultPort, int secondPortOffset) {}
+
+    private final ClusterNode cluster;
+    private final BrokerConfig config;
+    private final Listeners listeners;
+    private final BooleanSupplier ready;
+    private final ConnectionRelay relay;
+    private final PluginDefinitions definitions;
+    private final AtomicBoolean storing = new AtomicBoolean();
+    private final Registration following;
+    private final Registration checking;
+    private volatile @Nullable String stored;
+
+    // Guarded by this.
+    private @Nullable String opened;
+    private @Nullable List<Protocol> confirmed;
+    private int checks;
+    private int leader = -1;
+    private long term = -1;
+    private boolean active;
+    private boolean closed;
+    private Registration heldPorts = () -> {};
+
+    /**
+     * Starts relaying. The node's peer link must be open.
+     *
+     * @param ready returns true while all of this node's plugins serve clients
+     */
+    MemberRelay(
+            ClusterNode cluster,
+            BrokerConfig config,
+            Listeners listeners,
+            Metadata metadata,
+            Scheduler scheduler,
+            BooleanSupplier ready) {
+        this.cluster = cluster;
+        this.config = config;
+        this.listeners = listeners;
+        this.ready = ready;
+        this.relay = new ConnectionRelay(listeners);
+        this.definitions = new PluginDefinitions(metadata, OWNER);
+        this.following = definitions.onChange((_, text) -> stored = text);
+        this.checking = scheduler.repeat(this::check, CHECK_NANOS);
+    }
+
+    /** Called before this node's plugins start. They take the open ports over. */
+    synchronized void activate() {
+        active = true;
+        heldPorts = relay.handOverPorts();
+        cluster.link().serveRelayed(new RelayIntake(listeners, config.anonymous()));
+    }
+
+    private synchronized void check() {
+        if (closed) {
+            return;
+        }
+        followLeader();
+        String protocols = stored;
+        if (active) {
+            storeProtocols(protocols);
+        } else if (protocols != null
+                && (!protocols.equals(opened) || ++checks % CHECKS_PER_RETRY == 0)) {
+            opened = protocols;
+            relay.listen(parse(protocols));
+        }
+    }
+
+    /** Clients that were waiting when this node was elected are relayed to the node itself. */
+    private void followLeader() {
+        GroupStatus group = cluster.replicator().status();
+        if (group.leader() != leader || group.term() != term) {
+            leader = group.leader();
+            term = group.term();
+            relay.relayTo(
+                    Objects.requireNonNull(config.cluster()).peers().stream()
+                            .filter(peer -> peer.id() == leader)
+                            .map(
+                                    peer ->
+                                            cluster.link()
+                                                    .relayTarget(
+                                                            peer.id(),
+                                                            peer.host(),
+                                                            peer.port() + 1))
+                            .findFirst()
+                            .orElse(null));
+        }
+    }
+
+    private void storeProtocols(@Nullable String before) {
+        if (!ready.getAsBoolean()) {
+            return;
+        }
+        heldPorts.close();
+        heldPorts = () -> {};
+        // Each node has its own health, metrics and admin token, so that listener is not relayed.
+        List<Protocol> protocols =
+                listeners.protocols().stream()
+                        .filter(it -> !it.name().equals(ListenerConfig.ADMIN))
+                        .map(it -> new Protocol(it.name(), it.defaultPort(), it.secondPortOffset()))
+                        .toList();
+        if (protocols.equals(confirmed) || !ready.getAsBoolean()) {
+            return; // The second check keeps a stop from emptying the list.
+        }
+        String text = JSON.valueToTree(protocols).toString();
+        if (text.equals(before)) {
+            confirmed = protocols;
+        } else if (storing.compareAndSet(false, true)) {
+            var _ =
+                    definitions
+                            .replace(NAME, before, text)
+                            .whenComplete((_, _) -> storing.set(false));
+        }
+    }
+
+    private static List<ListenerSpec> parse(String text) {
+        try {
+            return Arrays.stream(JSON.readValue(text, Protocol[].class))
+                    .map(
+                            it ->
+                                    new ListenerSpec(
+                                            it.name(),
+                                            it.defaultPort(),
+                                            Detector.ANY,
+                                            0,
+                                            it.secondPortOffset()))
+                    .toList();
+        } catch (JsonProcessingException invalid) {
+            throw new UncheckedIOException(invalid);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+            heldPorts.close();
+        }
+        checking.close();
+        following.close();
+        relay.close();
+    }
+}

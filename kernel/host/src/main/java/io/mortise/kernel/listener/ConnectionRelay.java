@@ -1,0 +1,317 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.listener;
+
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.protocol.ListenerSpec;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Accepts clients on a passive node of a cluster, and relays each connection to the active node. It
+ * terminates the PROXY protocol and TLS, and knows no protocol. A connection waits while there is
+ * no active node, and is closed when that node changes. Thread-safe.
+ */
+public final class ConnectionRelay implements AutoCloseable {
+    /** Each relayed connection takes one of the machine's ports for outgoing connections. */
+    static final int MAX_CONNECTIONS = 25_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelay.class);
+    private static final int MAX_LOOPS = 4;
+
+    /** Limits the TLS handshakes that one event loop demands of the active node at a time. */
+    private static final int MAX_ATTEMPTS = 4;
+
+    private static final long WAIT_SECONDS = 10;
+    private static final long RETRY_MILLIS = 50;
+    private static final int MAX_WARNINGS = 100;
+    private static final WriteBufferWaterMark BUFFERED_BYTES =
+            new WriteBufferWaterMark(16 << 10, 64 << 10);
+
+    private final Listeners listeners;
+    private final PluginListeners loops;
+    private final AtomicInteger open = new AtomicInteger();
+    private final Map<EventLoop, LoopClients> byLoop = new ConcurrentHashMap<>();
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable RelayTarget target;
+
+    public ConnectionRelay(Listeners listeners) {
+        this.listeners = listeners;
+        int count = Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
+        this.loops = listeners.open("relay", count, ConnectionRelay.class.getClassLoader());
+        loops.startLoops();
+    }
+
+    /**
+     * Opens this node's listeners of the given protocols, and closes those of other protocols. A
+     * listener that cannot be opened is logged once, and tried again by the next call. May block.
+     */
+    public void listen(List<ListenerSpec> protocols) {
+        listeners.relay(this, protocols).forEach(it -> warn("Cannot relay: " + it.message()));
+    }
+
+    /**
+     * Stops accepting, because this node's own plugins are about to listen. New connections wait in
+     * the ports' backlogs until a plugin has claimed their port or the result is closed.
+     */
+    public Registration handOverPorts() {
+        return listeners.endRelay();
+    }
+
+    /** Sets the active node, or null for none, and closes the connections to any other. */
+    public void relayTo(@Nullable RelayTarget active) {
+        target = active;
+        byLoop.forEach((loop, each) -> loop.execute(each::targetChanged));
+    }
+
+    private void warn(String message) {
+        if (warnings.size() < MAX_WARNINGS && warnings.add(message)) {
+            LOG.warn(message);
+        }
+    }
+
+    /** Takes over an accepted channel that has no event loop yet. Called on the accepting loop. */
+    void take(Channel channel, Entrance entrance, List<Endpoint> endpoints) {
+        if (open.incrementAndGet() > MAX_CONNECTIONS) {
+            open.decrementAndGet();
+            ConnectionCloseLog.log(
+                    channel,
+                    "this node relays " + MAX_CONNECTIONS + " connections, which is the limit");
+            channel.unsafe().closeForcibly();
+            return;
+        }
+        channel.closeFuture().addListener(_ -> open.decrementAndGet());
+        ReadBuffers buffers = ReadBuffers.of(channel);
+        channel.config().setWriteBufferWaterMark(BUFFERED_BYTES);
+        channel.pipeline()
+                .addLast(
+                        new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel registered) {
+                                var client = new Client(registered, endpoints, buffers);
+                                entrance.enter(registered, client::begin);
+                            }
+                        });
+        loops.adopt(channel);
+    }
+
+    /** Closes the ports, the connections and the event loops. */
+    @Override
+    public void close() {
+        handOverPorts().close();
+        loops.close();
+    }
+
+    /** The clients of one event loop. Confined to that loop. */
+    private final class LoopClients {
+        private final SequencedSet<Client> queued = new LinkedHashSet<>();
+        private final Set<Client> attached = new LinkedHashSet<>();
+        private int attempts;
+
+        void add(Client client) {
+            queued.add(client);
+            connectNext();
+        }
+
+        void remove(Client client) {
+            queued.remove(client);
+            attached.remove(client);
+        }
+
+        void targetChanged() {
+            for (Client client : List.copyOf(attached)) {
+                client.leaveUnless(target);
+            }
+            connectNext();
+        }
+
+        void connectNext() {
+            RelayTarget active = target;
+            while (active != null && attempts < MAX_ATTEMPTS && !queued.isEmpty()) {
+                attempts++;
+                Client next = queued.removeFirst();
+                attached.add(next);
+                next.connect(active);
+            }
+        }
+
+        void attemptEnded() {
+            attempts--;
+            connectNext();
+        }
+    }
+
+    /** One client's connection. Its first bytes are held until the active node has accepted it. */
+    private final class Client extends HeldBytes implements RelayTarget.Callback {
+        private final Channel channel;
+        private final List<Endpoint> endpoints;
+        private final ReadBuffers buffers;
+        private final LoopClients ofLoop;
+        private final Future<?> deadline;
+        private byte[] header = {};
+        private String lastFailure = "no node is active";
+
+        // The current attempt, or the established connection.
+        private @Nullable RelayTarget node;
+        private @Nullable Channel upstream;
+
+        Client(Channel channel, List<Endpoint> endpoints, ReadBuffers buffers) {
+            this.channel = channel;
+            this.endpoints = endpoints;
+            this.buffers = buffers;
+            this.ofLoop = byLoop.computeIfAbsent(channel.eventLoop(), _ -> new LoopClients());
+            this.deadline =
+                    channel.eventLoop()
+                            .schedule(() -> refuse(lastFailure), WAIT_SECONDS, TimeUnit.SECONDS);
+            channel.closeFuture()
+                    .addListener(
+                            _ -> {
+                                deadline.cancel(false);
+                                ofLoop.remove(this);
+                            });
+        }
+
+        /** Called when the client's address is known. */
+        void begin() {
+            channel.pipeline().addLast(this);
+            SslHandler tls = channel.pipeline().get(SslHandler.class);
+            if (tls == null) {
+                enqueue(false);
+                return;
+            }
+            // gRPC insists on ALPN. A client that can fall back to HTTP/1.1 is left to do so.
+            tls.engine()
+                    .setHandshakeApplicationProtocolSelector(
+                            (_, offered) ->
+                                    offered.contains("h2") && !offered.contains("http/1.1")
+                                            ? "h2"
+                                            : "");
+            tls.handshakeFuture()
+                    .addListener(
+                            done -> {
+                                if (done.isSuccess()) {
+                                    enqueue(true);
+                                }
+                            });
+        }
+
+        private void enqueue(boolean encrypted) {
+            if (!(PeerAddress.of(channel) instanceof InetSocketAddress client)
+                    || !(channel.localAddress() instanceof InetSocketAddress reached)) {
+                var _ = channel.close(); // The socket was reset.
+                return;
+            }
+            try {
+                header =
+                        new RelayHeader(
+                                        endpoints,
+                                        client,
+                                        reached,
+                                        encrypted,
+                                        AcceptedConnection.certificate(channel))
+                                .encode();
+                ofLoop.add(this);
+            } catch (IOException | CertificateException invalid) {
+                refuse("its certificate cannot be passed on: " + invalid.getMessage());
+            }
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            super.channelRead(ctx, message);
+            channel.config().setAutoRead(false);
+        }
+
+        void connect(RelayTarget active) {
+            node = active;
+            Channel created;
+            try {
+                created = listeners.transport().clientChannel();
+            } catch (RuntimeException noSocket) {
+                failed(String.valueOf(noSocket.getMessage()), true);
+                return;
+            }
+            upstream = created;
+            ReadBuffers.of(created).established();
+            created.config().setWriteBufferWaterMark(BUFFERED_BYTES);
+            loops.track(created);
+            active.connect(created, channel.eventLoop(), header, this);
+        }
+
+        @Override
+        public void connected() {
+            Channel toNode = Objects.requireNonNull(upstream);
+            ChannelHandlerContext holding = channel.pipeline().context(this);
+            if (holding == null || hasEnded()) {
+                var _ = toNode.close();
+            } else {
+                deadline.cancel(false);
+                buffers.established();
+                toNode.pipeline().addFirst(LingeringClose.INSTANCE).addLast(new RelayPipe(channel));
+                passOn(holding, () -> channel.pipeline().addLast(new RelayPipe(toNode)));
+            }
+            ofLoop.attemptEnded();
+        }
+
+        @Override
+        public void failed(String why, boolean retriable) {
+            lastFailure = node + " does not accept it: " + why;
+            node = null;
+            upstream = null;
+            ofLoop.remove(this);
+            if (!retriable) {
+                warn("Cannot relay a connection, because " + lastFailure);
+                refuse(lastFailure);
+            }
+            // The pause keeps the attempt's slot, which limits the rate of attempts.
+            var _ =
+                    channel.eventLoop()
+                            .schedule(
+                                    () -> {
+                                        if (channel.isActive() && !hasEnded()) {
+                                            ofLoop.add(this);
+                                        }
+                                        ofLoop.attemptEnded();
+                                    },
+                                    RETRY_MILLIS,
+                                    TimeUnit.MILLISECONDS);
+        }
+
+        /** Ends the attempt or the connection if it is to another node or term. */
+        void leaveUnless(@Nullable RelayTarget active) {
+            if (upstream != null && !Objects.equals(node, active)) {
+                // Bypass the handlers, which would wait for a node that may hang.
+                upstream.unsafe().close(upstream.voidPromise());
+            }
+        }
+
+        private void refuse(String why) {
+            ConnectionCloseLog.log(channel, "it cannot be relayed, because " + why);
+            var _ = channel.close();
+        }
+    }
+}

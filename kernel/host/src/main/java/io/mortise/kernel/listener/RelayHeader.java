@@ -1,0 +1,94 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.listener;
+
+import io.mortise.spi.broker.Broker.Endpoint;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a passive node knows about a client whose connection it relays.
+ *
+ * @param listeners the listeners of the port that the client reached, as that node advertises them
+ * @param client the client's address, from a PROXY header if there was one
+ * @param reached the address of the socket that the client reached
+ * @param encrypted true if the relaying node has terminated TLS
+ * @param certificate the client's verified certificate, or null if it presented none
+ */
+record RelayHeader(
+        List<Endpoint> listeners,
+        InetSocketAddress client,
+        InetSocketAddress reached,
+        boolean encrypted,
+        @Nullable X509Certificate certificate) {
+
+    /**
+     * Returns the relaying node's endpoint of a listener, or null if the port is not that
+     * listener's.
+     */
+    @Nullable Endpoint endpoint(String listener) {
+        return listeners.stream()
+                .filter(it -> it.listener().equals(listener))
+                .findFirst()
+                .orElse(null);
+    }
+
+    byte[] encode() throws IOException, CertificateException {
+        var bytes = new ByteArrayOutputStream();
+        var out = new DataOutputStream(bytes);
+        out.writeShort(listeners.size());
+        for (Endpoint endpoint : listeners) {
+            out.writeUTF(endpoint.listener());
+            out.writeUTF(endpoint.host());
+            out.writeShort(endpoint.port());
+        }
+        write(out, client);
+        write(out, reached);
+        out.writeBoolean(encrypted);
+        out.write(certificate == null ? new byte[0] : certificate.getEncoded());
+        return bytes.toByteArray();
+    }
+
+    private static void write(DataOutputStream out, InetSocketAddress address) throws IOException {
+        byte[] host = address.getAddress().getAddress();
+        out.writeByte(host.length);
+        out.write(host);
+        out.writeShort(address.getPort());
+    }
+
+    static RelayHeader decode(byte[] bytes) throws IOException, CertificateException {
+        var in = new DataInputStream(new ByteArrayInputStream(bytes));
+        List<Endpoint> listeners = new ArrayList<>();
+        for (int i = in.readUnsignedShort(); i > 0; i--) {
+            listeners.add(new Endpoint(in.readUTF(), in.readUTF(), in.readUnsignedShort()));
+        }
+        InetSocketAddress client = readAddress(in);
+        InetSocketAddress reached = readAddress(in);
+        boolean encrypted = in.readBoolean();
+        X509Certificate certificate =
+                in.available() == 0
+                        ? null
+                        : (X509Certificate)
+                                CertificateFactory.getInstance("X.509").generateCertificate(in);
+        return new RelayHeader(listeners, client, reached, encrypted, certificate);
+    }
+
+    private static InetSocketAddress readAddress(DataInputStream in) throws IOException {
+        InetAddress host = InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte()));
+        return new InetSocketAddress(host, in.readUnsignedShort());
+    }
+}

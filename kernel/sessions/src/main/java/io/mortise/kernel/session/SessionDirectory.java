@@ -46,8 +46,8 @@ public final class SessionDirectory {
     private static final long PAGE_BUDGET_BYTES = 8 << 20;
 
     /**
-     * The maximum number of log bytes that are read to find the sessions with pending messages in
-     * a topic.
+     * The maximum number of log bytes that are read to find the sessions with pending messages in a
+     * topic.
      */
     private static final long WAITING_BUDGET_BYTES = 256 << 20;
 

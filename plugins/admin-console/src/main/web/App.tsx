@@ -17,6 +17,7 @@ import { Bindings, Exchanges, Policies } from "./pages/Exchanges";
 import { Group, Groups } from "./pages/Groups";
 import { Login, linkToken } from "./pages/Login";
 import { NewConnector } from "./pages/ConnectorForm";
+import { Nodes } from "./pages/Nodes";
 import { Overview } from "./pages/Overview";
 import { Plugins } from "./pages/Plugins";
 import { Queue, Queues } from "./pages/Queues";
@@ -78,6 +79,7 @@ const SECTIONS: Section[] = [
   { id: "plugins", label: "Plugins", list: Plugins },
   { id: "users", label: "Users and rules", list: Users, others: new Map([["rules", Rules]]) },
   { id: "tenants", label: "Tenants", list: Tenants },
+  { id: "nodes", label: "Nodes", list: Nodes },
   { id: "storage", label: "Disks and alarms", list: Storage },
   { id: "charts", label: "Charts", list: Charts },
   { id: "audit", label: "Audit log", list: Audit },

@@ -42,6 +42,23 @@ export async function anOpenTransaction() {
   await screenshot("storage");
 }
 
+export async function aClusterInSync(active) {
+  await open("nodes");
+  await see(/^active$/, row(`node ${active}`));
+  for (const id of [0, 1, 2]) await see("in sync", row(`node ${id}`));
+  await see("There is no warning");
+  await accessible();
+}
+
+export async function aNodeIsDown(id) {
+  await see(/^unreachable$/, row(`node ${id}`));
+  await see(/^behind$/, row(`node ${id}`));
+  await see("the cluster tolerates no further failure");
+  await screenshot("nodes");
+  await open("storage");
+  await see("member-down", row(`node ${id} is unreachable`));
+}
+
 /** The topic has one message and its commit marker. */
 export async function aCommittedTransaction() {
   await open("overview");

@@ -12,6 +12,7 @@ const PATHS = {
   retained: "M6 3h12v18l-6-5-6 5z",
   delayed: "M6 3h12M6 21h12M7 3v4l10 10v4M17 3v4L7 17v4",
   transactions: "M9 4H5v16h4M15 4h4v16h-4M9 12l2 2 4-4",
+  nodes: "M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4",
   storage: "M3 14l3-9h12l3 9v5H3zM3 14h18M17 16.5h.01",
   tenants: "M4 21V4h10v17M14 10h6v11M2 21h20M8 9h2M8 14h2",
   connectors: "M4 8h15M15 4l4 4-4 4M20 16H5M9 12l-4 4 4 4",

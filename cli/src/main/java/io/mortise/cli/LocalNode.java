@@ -133,8 +133,10 @@ final class LocalNode {
     /** Returns true if the node is active and ready. */
     boolean serves() {
         try {
-            return new ControlClient(data(), null).get("/health").path("ready").asBoolean();
-        } catch (CommandFailure passiveOrDown) {
+            var control = new ControlClient(data(), null);
+            return control.get("/cluster").path("replication").path("active").asInt(-1) == id
+                    && control.get("/health").path("ready").asBoolean();
+        } catch (CommandFailure down) {
             return false;
         }
     }

@@ -318,7 +318,7 @@ class ClusterFeaturesTest {
     }
 
     @Test
-    void commandsShowTheClusterOrNameTheActiveNode() {
+    void commandsWorkOnEveryNode() {
         cluster.awaitInSync();
         int active = cluster.awaitActive();
         int passive = cluster.passive();
@@ -333,10 +333,16 @@ class ClusterFeaturesTest {
                             && !status.contains("warning");
                 });
         Await.until(
-                "the passive node knows the active one",
-                () ->
-                        cluster.command(passive, "topic list")
-                                .contains("run the command on node " + active));
+                "the passive node is ready",
+                () -> cluster.command(passive, "status").contains("ready     yes"));
+        cluster.command(passive, "topic create forwarded");
+        cluster.command(passive, "publish forwarded " + "x".repeat(400_000));
+        assertThat(cluster.command(active, "topic list")).contains("forwarded");
+        assertThat(cluster.command(passive, "consume forwarded --format value"))
+                .hasSizeGreaterThan(400_000);
+        assertThat(cluster.command(passive, "topic describe absent")).contains("absent");
+        assertThat(cluster.command(passive, "backup create unused"))
+                .contains("run the command on node " + active);
         Await.until(
                 "the passive node shows the active one",
                 () -> showsInSync(cluster.command(passive, "cluster status"), active, "active"));

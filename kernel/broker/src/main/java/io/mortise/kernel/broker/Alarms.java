@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,7 @@ final class Alarms implements AutoCloseable {
     private final PluginHost plugins;
     private final RunningProtocols protocols;
     private final BrokerMemory memory;
+    private final Supplier<List<Alarm>> ofCluster;
     private final Function<TopicId, String> topicNames;
     private final Clock clock;
     private final Duration oldTransaction;
@@ -53,7 +55,11 @@ final class Alarms implements AutoCloseable {
         DATA_DAMAGED,
         MEMORY_PRESSURE,
         PLUGIN_FAILED,
-        OLD_TRANSACTION;
+        OLD_TRANSACTION,
+        NO_LEADER,
+        MEMBER_DOWN,
+        REPLICA_BEHIND,
+        CLOCK_SKEW;
 
         String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -70,7 +76,9 @@ final class Alarms implements AutoCloseable {
             RunningProtocols protocols,
             BrokerMemory memory,
             Function<TopicId, String> topicNames,
-            Duration oldTransaction) {
+            Duration oldTransaction,
+            Supplier<List<Alarm>> ofCluster) {
+        this.ofCluster = ofCluster;
         this.logs = logs;
         this.plugins = plugins;
         this.protocols = protocols;
@@ -118,6 +126,10 @@ final class Alarms implements AutoCloseable {
                     case MEMORY_PRESSURE -> memoryPressure.stream();
                     case PLUGIN_FAILED -> failedPlugins();
                     case OLD_TRANSACTION -> oldTransactions.stream();
+                    case NO_LEADER, MEMBER_DOWN, REPLICA_BEHIND, CLOCK_SKEW ->
+                            ofCluster.get().stream()
+                                    .filter(it -> it.name().equals(kind.label()))
+                                    .map(Alarm::message);
                 };
         return messages.limit(MAX_ALARMS_PER_KIND);
     }

@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.admin.ClusterRoutes;
+import io.mortise.kernel.admin.PassiveAdministration;
 import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.cluster.AdminForwarding;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.KnownDamage;
 import io.mortise.kernel.cluster.NodeDescription;
@@ -227,9 +228,17 @@ final class BrokerLifecycle implements AutoCloseable {
     /** Opens the control socket, so that the status is available without an active node. */
     private @Nullable ControlServer openPassiveControl(ClusterNode member) {
         try {
-            var passive = ClusterRoutes.whilePassive(directory.nodeId(), member);
+            var passive =
+                    new PassiveAdministration(
+                            directory.nodeId(),
+                            version(),
+                            member,
+                            metadata,
+                            listeners,
+                            readiness::health);
             return closings.add(
-                    ControlServer.open(files.root(), passive, scheduler), ControlServer::close);
+                    ControlServer.open(files.root(), passive::handle, scheduler),
+                    ControlServer::close);
         } catch (IOException failed) {
             LOG.warn("Cannot open the control socket: {}", PlainFailure.text(failed));
             return null;
@@ -255,6 +264,9 @@ final class BrokerLifecycle implements AutoCloseable {
         var services = new ActiveServices(node, closings);
         active = services;
         services.start();
+        if (cluster != null) {
+            AdminForwarding.serve(cluster.link(), administration());
+        }
     }
 
     /**
@@ -535,7 +547,8 @@ final class BrokerLifecycle implements AutoCloseable {
                         protocols,
                         memory,
                         this::topicName,
-                        oldTransaction);
+                        oldTransaction,
+                        cluster == null ? List::of : cluster::alarms);
         readiness.alarms(closings.add(alarms, Alarms::close)::active);
         return alarms;
     }

@@ -155,9 +155,23 @@ public final class ControlServer implements AutoCloseable {
 
     private static Response respondPassively(
             Function<Request, Response> passive, HttpHead head, InputStream in) throws IOException {
-        in.skipNBytes(head.contentLength()); // the client reads only after it has sent the body
-        return passive.apply(
-                new Request(head.method(), head.path(), head.query(), null, new byte[0]));
+        if (head.contentLength() > MAX_BODY_BYTES) {
+            in.skipNBytes(head.contentLength()); // the client reads only after it has sent the body
+            return tooLarge();
+        }
+        return passive.apply(read(head, in));
+    }
+
+    private static Request read(HttpHead head, InputStream in) throws IOException {
+        byte[] body = in.readNBytes((int) head.contentLength());
+        return new Request(head.method(), head.path(), head.query(), head.contentType(), body);
+    }
+
+    private static Response tooLarge() {
+        return error(
+                413,
+                Reason.TOO_LARGE,
+                "the request body exceeds the maximum of " + MAX_BODY_BYTES + " bytes");
     }
 
     private static Response respond(
@@ -177,15 +191,9 @@ public final class ControlServer implements AutoCloseable {
             }
         }
         if (head.contentLength() > MAX_BODY_BYTES) {
-            return error(
-                    413,
-                    Reason.TOO_LARGE,
-                    "the request body exceeds the maximum of " + MAX_BODY_BYTES + " bytes");
+            return tooLarge();
         }
-        byte[] body = in.readNBytes((int) head.contentLength());
-        var request =
-                new Request(head.method(), head.path(), head.query(), head.contentType(), body);
-        return administration.handle(Caller.OWNER, request).toCompletableFuture().join();
+        return administration.handle(Caller.OWNER, read(head, in)).toCompletableFuture().join();
     }
 
     private static Response error(int status, Reason reason, String message) {

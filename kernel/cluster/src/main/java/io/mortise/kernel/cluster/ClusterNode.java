@@ -23,6 +23,9 @@ import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Registration;
+import io.mortise.spi.admin.Administration.Alarm;
+import io.mortise.spi.admin.Administration.Request;
+import io.mortise.spi.admin.Administration.Response;
 import io.mortise.spi.broker.Broker.Node;
 import io.mortise.spi.broker.Broker.ReplicaSet;
 import io.mortise.spi.broker.MetadataQuorum;
@@ -70,6 +73,8 @@ public final class ClusterNode implements AutoCloseable {
     private final KnownDamage damage;
     private final NodeRegistry registry;
     private final ClusterView view;
+    private final AdminForwarding forwarding = new AdminForwarding();
+    private volatile List<Alarm> alarms = List.of();
     private volatile ClusterStatus status;
     private volatile ReplicaSet replicas;
     private volatile @Nullable Members members;
@@ -167,6 +172,23 @@ public final class ClusterNode implements AutoCloseable {
                                                 it.id(),
                                                 it.commitIndex() < 0 ? -1 : it.commitIndex() + 1))
                         .toList());
+    }
+
+    /** Returns the cluster's conditions that an operator must correct, as this node sees them. */
+    public List<Alarm> alarms() {
+        return alarms;
+    }
+
+    /**
+     * Has another node, which is the active one, handle a request of the command line. Blocks.
+     *
+     * @throws io.mortise.spi.RefusedException if that node does not answer
+     */
+    public Response forward(int active, Request request) {
+        Peer peer =
+                config.peers().stream().filter(it -> it.id() == active).findFirst().orElseThrow();
+        return forwarding.forward(
+                link(), peer, request, () -> replicator.status().leader() == active);
     }
 
     /** Returns the peer link. Call it after {@link #connect}. */
@@ -300,6 +322,7 @@ public final class ClusterNode implements AutoCloseable {
                         peers,
                         clock.nanoTime());
         status = now;
+        alarms = view.alarms();
         replicas =
                 new ReplicaSet(
                         replicas.all(),

@@ -10,6 +10,7 @@ import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.partition.core.DiskGuard;
+import io.mortise.spi.admin.Administration.Alarm;
 
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class ClusterView {
     private final List<Peer> configured;
     private final int nodeId;
     private final Map<Integer, CatchUp> catchUps = new HashMap<>();
+    private final List<Alarm> alarms = new ArrayList<>();
 
     ClusterView(List<Peer> configured, int nodeId) {
         this.configured = configured;
@@ -58,6 +60,7 @@ final class ClusterView {
             NodeReport own,
             List<PeerStatus> peers,
             long nowNanos) {
+        alarms.clear();
         Map<Integer, PeerStatus> all = new HashMap<>();
         all.put(nodeId, new PeerStatus(nodeId, true, own, 0, null));
         peers.forEach(peer -> all.put(peer.nodeId(), peer));
@@ -77,11 +80,13 @@ final class ClusterView {
         int majority = configured.size() / 2 + 1;
         if (!hasActive) {
             warnings.addFirst(
-                    "no node is active: an election needs "
-                            + majority
-                            + " of the "
-                            + configured.size()
-                            + " nodes, and the first one needs all");
+                    alarm(
+                            "no-leader",
+                            "no node is active: an election needs "
+                                    + majority
+                                    + " of the "
+                                    + configured.size()
+                                    + " nodes, and the first one needs all"));
         } else if (members.stream().filter(NodeStatus::inSync).count() <= majority) {
             warnings.add("the cluster tolerates no further failure");
         }
@@ -92,6 +97,17 @@ final class ClusterView {
                 checkpointIndex,
                 members,
                 warnings);
+    }
+
+    /** Returns those warnings of the last update that are alarms. */
+    List<Alarm> alarms() {
+        return List.copyOf(alarms);
+    }
+
+    /** Raises an alarm, and returns its message. */
+    private String alarm(String name, String message) {
+        alarms.add(new Alarm(name, message));
+        return message;
     }
 
     private NodeStatus describe(Peer peer, PeerStatus state, GroupStatus group, long nowNanos) {
@@ -137,7 +153,7 @@ final class ClusterView {
         return nowNanos - progress.currentNanos() < MAX_LAG_NANOS;
     }
 
-    private static void addWarnings(
+    private void addWarnings(
             NodeStatus member,
             PeerStatus state,
             NodeReport own,
@@ -147,19 +163,24 @@ final class ClusterView {
         NodeReport report = state.report();
         if (!state.reachable() || report == null) {
             warnings.add(
-                    node
-                            + " is unreachable"
-                            + (state.problem() == null ? "" : ": " + state.problem())
-                            + ". The other nodes keep their Raft logs until it returns");
+                    alarm(
+                            "member-down",
+                            node
+                                    + " is unreachable"
+                                    + (state.problem() == null ? "" : ": " + state.problem())
+                                    + ". The other nodes keep their Raft logs until it returns"));
             return;
         }
         if (report.role().equals("opening") && report.lastFailure() != null) {
-            warnings.add(node + " is reopening, because " + report.lastFailure());
+            warnings.add(
+                    alarm("member-down", node + " is reopening, because " + report.lastFailure()));
         } else if (!member.inSync() && group.leader() >= 0) {
             warnings.add(
-                    node
-                            + " has not caught up with the active node; if that persists, see its"
-                            + " log");
+                    alarm(
+                            "replica-behind",
+                            node
+                                    + " has not caught up with the active node; if that persists,"
+                                    + " see its log"));
         }
         if (report.fullDisk() != null) {
             warnings.add("new messages are refused, because on " + node + " " + report.fullDisk());
@@ -172,10 +193,12 @@ final class ClusterView {
         }
         if (Math.abs(state.clockSkewMillis()) > MAX_CLOCK_SKEW_MILLIS) {
             warnings.add(
-                    "the clock of "
-                            + node
-                            + " differs from this node's by more than 1 s, and delays and expiry"
-                            + " times shift by the difference at a failover");
+                    alarm(
+                            "clock-skew",
+                            "the clock of "
+                                    + node
+                                    + " differs from this node's by more than 1 s, and delays and"
+                                    + " expiry times shift by the difference at a failover"));
         }
         new TreeMap<>(own.settings())
                 .forEach(

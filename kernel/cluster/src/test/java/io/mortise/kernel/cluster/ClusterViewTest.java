@@ -10,6 +10,7 @@ import io.mortise.kernel.cluster.group.GroupStatus;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.spi.admin.Administration.Alarm;
 
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +84,30 @@ final class ClusterViewTest {
         assertThat(statusAt(0, 5, 5).members())
                 .extracting(NodeStatus::role)
                 .containsExactly("active", "passive", "opening");
+    }
+
+    @Test
+    void eachConditionHasItsAlarm() {
+        statusAt(0, 0, 0);
+        assertThat(view.alarms()).isEmpty();
+        statusAt(1, 100, 0);
+        statusAt(20, 2000, 0);
+        assertThat(view.alarms()).extracting(Alarm::name).containsExactly("replica-behind");
+
+        third = new PeerStatus(2, true, third.report(), 5_000, null);
+        statusAt(21, 2000, 2000);
+        assertThat(view.alarms()).extracting(Alarm::name).containsExactly("clock-skew");
+
+        third = new PeerStatus(2, false, null, 0, "it does not answer");
+        view.update(
+                GroupStatus.UNKNOWN,
+                -1,
+                report("passive", "equal"),
+                List.of(reachable(1, "equal"), third),
+                0);
+        assertThat(view.alarms())
+                .extracting(Alarm::name)
+                .containsExactly("member-down", "no-leader");
     }
 
     @Test

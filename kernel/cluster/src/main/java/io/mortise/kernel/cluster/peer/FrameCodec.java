@@ -10,7 +10,6 @@ import java.util.List;
 
 /** Encodes and decodes the frames of one connection: length, version, kind and payload. */
 final class FrameCodec extends ByteToMessageCodec<FrameCodec.Frame> {
-    static final int MAX_PAYLOAD_BYTES = 256 * 1024;
 
     private static final int VERSION = 1;
     private static final int HEADER_BYTES = Integer.BYTES + 2;
@@ -27,7 +26,7 @@ final class FrameCodec extends ByteToMessageCodec<FrameCodec.Frame> {
     @Override
     protected void encode(ChannelHandlerContext context, Frame frame, ByteBuf out)
             throws PeerException {
-        checkLength(frame.payload().length);
+        checkLength(frame.payload().length, frame.kind());
         out.writeInt(frame.payload().length).writeByte(VERSION).writeByte(frame.kind().code());
         out.writeBytes(frame.payload());
     }
@@ -50,7 +49,6 @@ final class FrameCodec extends ByteToMessageCodec<FrameCodec.Frame> {
     private static void decodeFrame(ByteBuf in, List<Object> out) throws PeerException {
         int start = in.readerIndex();
         long length = in.getUnsignedInt(start);
-        checkLength(length);
         int version = in.getUnsignedByte(start + Integer.BYTES);
         if (version != VERSION) {
             throw PeerException.incompatible(
@@ -58,6 +56,7 @@ final class FrameCodec extends ByteToMessageCodec<FrameCodec.Frame> {
                             .formatted(version, VERSION));
         }
         FrameKind kind = FrameKind.of(in.getUnsignedByte(start + Integer.BYTES + 1));
+        checkLength(length, kind);
         if (in.readableBytes() >= HEADER_BYTES + length) {
             byte[] payload = new byte[(int) length];
             in.skipBytes(HEADER_BYTES).readBytes(payload);
@@ -65,10 +64,13 @@ final class FrameCodec extends ByteToMessageCodec<FrameCodec.Frame> {
         }
     }
 
-    private static void checkLength(long length) throws PeerException {
-        if (length > MAX_PAYLOAD_BYTES) {
+    private static void checkLength(long length, FrameKind kind) throws PeerException {
+        if (length > kind.maxPayloadBytes()) {
             throw PeerException.incompatible(
-                    "a frame of " + length + " bytes exceeds the limit of " + MAX_PAYLOAD_BYTES);
+                    "a frame of "
+                            + length
+                            + " bytes exceeds the limit of "
+                            + kind.maxPayloadBytes());
         }
     }
 }

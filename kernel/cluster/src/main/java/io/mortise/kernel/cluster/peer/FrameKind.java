@@ -5,17 +5,28 @@ package io.mortise.kernel.cluster.peer;
 /** The purpose of a frame on the peer link. A response has the kind of its request. */
 public enum FrameKind {
     /** Asks for a node's identity, member list and report. */
-    STATUS(1),
+    STATUS(1, FrameKind.SMALL_BYTES),
 
     /**
      * Asks the active node to serve a client. After a positive response, the client's bytes follow.
      */
-    RELAY(2);
+    RELAY(2, FrameKind.SMALL_BYTES),
+
+    /** Asks the active node to handle a request of the command line. */
+    ADMIN(3, 32 << 20);
+
+    static final int SMALL_BYTES = 256 * 1024;
 
     private final int code;
+    private final int maxPayloadBytes;
 
-    FrameKind(int code) {
+    FrameKind(int code, int maxPayloadBytes) {
         this.code = code;
+        this.maxPayloadBytes = maxPayloadBytes;
+    }
+
+    int maxPayloadBytes() {
+        return maxPayloadBytes;
     }
 
     int code() {

@@ -66,6 +66,16 @@ public final class PeerClient {
         return response;
     }
 
+    /** Closes the connection. A pending request fails. */
+    public void disconnect() {
+        try {
+            loop.eventLoop()
+                    .execute(() -> fail(PeerException.unavailable("the request was abandoned")));
+        } catch (RejectedExecutionException _) {
+            // The link has closed all its connections.
+        }
+    }
+
     private static PeerException linkClosed() {
         return PeerException.unavailable("this node's peer link is closed");
     }

@@ -27,8 +27,11 @@ import org.slf4j.LoggerFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 import javax.net.ssl.SSLContext;
 
@@ -49,8 +52,8 @@ public final class PeerLink implements AutoCloseable {
     /** Answers the requests of other nodes. */
     public interface Responder {
         /**
-         * Returns the payload of the response to a request other than a relay. Runs on the event
-         * loop and must not block.
+         * Returns the payload of the response to a status request. Runs on the event loop and must
+         * not block.
          */
         byte[] respond(FrameKind kind, byte[] request);
     }
@@ -65,6 +68,11 @@ public final class PeerLink implements AutoCloseable {
 
     /** Null while this node serves no clients. */
     private volatile @Nullable RelayIntake intake;
+
+    private volatile Function<byte[], CompletionStage<byte[]>> administration =
+            _ ->
+                    CompletableFuture.failedFuture(
+                            new IllegalStateException("nothing handles the request"));
 
     private PeerLink(@Nullable ClusterKey key, Responder responder, Duration idleTimeout) {
         this.tls = key == null ? null : key.newContext();
@@ -165,7 +173,8 @@ public final class PeerLink implements AutoCloseable {
         return client(host, port, REQUEST_TIMEOUT);
     }
 
-    PeerClient client(String host, int port, Duration timeout) {
+    /** Like {@link #client(String, int)}, with another limit for the time of each request. */
+    public PeerClient client(String host, int port, Duration timeout) {
         return new PeerClient(loop, tls, host, port, timeout);
     }
 
@@ -177,6 +186,11 @@ public final class PeerLink implements AutoCloseable {
     /** Starts to serve the connections that other nodes relay. */
     public void serveRelayed(RelayIntake clients) {
         intake = clients;
+    }
+
+    /** Sets the handler of {@link FrameKind#ADMIN} requests. It must not block. */
+    public void serveAdministration(Function<byte[], CompletionStage<byte[]>> handler) {
+        administration = handler;
     }
 
     /** Closes the port and all connections, and joins the event loop. */
@@ -195,6 +209,8 @@ public final class PeerLink implements AutoCloseable {
             }
             if (request.kind() == FrameKind.RELAY) {
                 relay(context, request.payload());
+            } else if (request.kind() == FrameKind.ADMIN) {
+                administer(context, request.payload());
             } else {
                 respond(
                         context,
@@ -202,6 +218,26 @@ public final class PeerLink implements AutoCloseable {
                         responder.respond(request.kind(), request.payload()),
                         () -> {});
             }
+        }
+
+        /** The request may take long, so its connection has no idle timeout and ends with it. */
+        private void administer(ChannelHandlerContext context, byte[] request) {
+            context.pipeline().remove(ReadTimeoutHandler.class);
+            var _ =
+                    administration
+                            .apply(request)
+                            .whenComplete(
+                                    (response, failure) -> {
+                                        if (failure == null) {
+                                            respond(
+                                                    context,
+                                                    FrameKind.ADMIN,
+                                                    response,
+                                                    context::close);
+                                        } else {
+                                            exceptionCaught(context, failure);
+                                        }
+                                    });
         }
 
         private void relay(ChannelHandlerContext context, byte[] header) {

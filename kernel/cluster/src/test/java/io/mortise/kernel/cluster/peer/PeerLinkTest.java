@@ -98,9 +98,8 @@ final class PeerLinkTest {
         ClusterKey key = tls ? TestKeys.load(directory, TestKeys.FIRST) : null;
         echo(port, key, LONG);
         PeerClient client = client(key);
-        assertThat(ask(client, new byte[FrameCodec.MAX_PAYLOAD_BYTES]))
-                .hasSize(FrameCodec.MAX_PAYLOAD_BYTES);
-        assertThatThrownBy(() -> ask(client, new byte[FrameCodec.MAX_PAYLOAD_BYTES + 1]))
+        assertThat(ask(client, new byte[FrameKind.SMALL_BYTES])).hasSize(FrameKind.SMALL_BYTES);
+        assertThatThrownBy(() -> ask(client, new byte[FrameKind.SMALL_BYTES + 1]))
                 .hasMessageContaining("exceeds the limit");
         assertThat(ask(client, new byte[] {7})).containsExactly(7);
     }

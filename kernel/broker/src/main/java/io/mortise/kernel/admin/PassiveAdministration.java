@@ -1,0 +1,116 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.ClusterStatus;
+import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.admin.Administration.Health;
+import io.mortise.spi.admin.Administration.Request;
+import io.mortise.spi.admin.Administration.Response;
+import io.mortise.spi.broker.Broker.Node;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Answers the command line on a cluster's member that does not serve clients. Its health and its
+ * view of the cluster need no active node. Other requests are forwarded to that node. Thread-safe.
+ */
+public final class PassiveAdministration {
+    private final int nodeId;
+    private final String version;
+    private final ClusterNode member;
+    private final Metadata metadata;
+    private final Listeners listeners;
+    private final Supplier<Health> ownHealth;
+
+    /**
+     * Creates the administration.
+     *
+     * @param ownHealth supplies this node's alarms
+     */
+    public PassiveAdministration(
+            int nodeId,
+            String version,
+            ClusterNode member,
+            Metadata metadata,
+            Listeners listeners,
+            Supplier<Health> ownHealth) {
+        this.nodeId = nodeId;
+        this.version = version;
+        this.member = member;
+        this.metadata = metadata;
+        this.listeners = listeners;
+        this.ownHealth = ownHealth;
+    }
+
+    /** Handles a request of the data directory's owner. Blocks. */
+    public Response handle(Request request) {
+        try {
+            return switch (request.method() + " " + request.path()) {
+                case "GET /api/v1/cluster" -> AdminJson.ok(cluster());
+                case "GET /api/v1/health" -> AdminJson.ok(health());
+                case "POST /api/v1/backups" ->
+                        throw new RefusedException(
+                                Reason.NOT_LEADER,
+                                "a backup is written on the machine of the active node; run the"
+                                        + " command on node "
+                                        + activeNode());
+                default -> member.forward(activeNode(), request);
+            };
+        } catch (RefusedException refused) {
+            return AdminJson.refused(refused.refusal());
+        }
+    }
+
+    /** Returns the id of the other node that is active. */
+    private int activeNode() {
+        ClusterStatus status = member.status();
+        if (status.active() == nodeId) {
+            throw new RefusedException(
+                    Reason.NOT_LEADER, "this node is becoming active or stopping. Try again");
+        }
+        if (status.active() < 0) {
+            throw new RefusedException(
+                    Reason.NOT_LEADER,
+                    "no node of the cluster is active; see 'mortise cluster status'");
+        }
+        return status.active();
+    }
+
+    private Object cluster() {
+        var self = new Node(nodeId, listeners.endpoints());
+        List<Node> nodes =
+                Stream.concat(Stream.of(self), member.otherNodes().stream())
+                        .sorted(Comparator.comparingInt(Node::id))
+                        .toList();
+        MetadataImage image = metadata.image();
+        return ClusterRoutes.cluster(
+                image.clusterId(), self, nodes, image, "cluster", version, member);
+    }
+
+    /** The node is ready while it has opened its listeners and knows an active node to relay to. */
+    private Health health() {
+        List<String> waitingFor;
+        try {
+            activeNode();
+            waitingFor =
+                    listeners.endpoints().isEmpty()
+                            ? List.of("the active node has not named its listeners yet")
+                            : List.of();
+        } catch (RefusedException none) {
+            waitingFor = List.of(none.refusal().message());
+        }
+        Health own = ownHealth.get();
+        return new Health(
+                true, waitingFor.isEmpty(), waitingFor, own.degraded(), own.alarms(), List.of());
+    }
+}

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /** Data directories and settings with which a node must not start. */
@@ -87,23 +92,44 @@ class ClusterStartTest {
     }
 
     @Test
-    void aNodeWhosePortIsTakenLeavesTheClientsToAnother() throws Exception {
+    void aNodeWhosePortIsTakenGivesUpItsLeadership() throws Exception {
+        Logger supervisor = Logger.getLogger("io.mortise.kernel.broker.MemberSupervisor");
+        List<String> logged = new CopyOnWriteArrayList<>();
+        supervisor.setFilter(record -> logged.add(record.getMessage()));
+        var blocked = new AtomicInteger(-1);
         try (var taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress());
                 var cluster =
                         new EmbeddedCluster(
                                 folder,
                                 "",
                                 (id, builder) -> {
-                                    if (id == 0) {
+                                    if (id == blocked.get()) {
                                         builder.port("mqtt", taken.getLocalPort());
                                     }
                                 })) {
-            cluster.start();
-            cluster.awaitActive(id -> id != 0);
+            blocked.set(cluster.start().passive());
+            cluster.stop(blocked.get());
+            cluster.start(blocked.get());
 
-            cluster.elect(0, () -> cluster.awaitActive(id -> id != 0));
+            cluster.elect(
+                    blocked.get(),
+                    () -> {
+                        Await.until(
+                                "the node's resignation",
+                                () ->
+                                        logged.stream()
+                                                .anyMatch(
+                                                        it ->
+                                                                it.contains(
+                                                                        "may serve more: plugin"
+                                                                            + " 'protocol-mqtt' has"
+                                                                            + " failed")));
+                        return null;
+                    });
 
-            cluster.mqtt("device").disconnect();
+            cluster.createTopic("afterwards", Map.of());
+        } finally {
+            supervisor.setFilter(null);
         }
     }
 

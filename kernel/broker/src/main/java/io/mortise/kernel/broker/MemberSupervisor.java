@@ -44,6 +44,9 @@ final class MemberSupervisor implements AutoCloseable {
     /** A node that was in the group for this long is reopened without delay. */
     private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** After this time, a node gives up its leadership again for the same failure. */
+    private static final long DECLINE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private sealed interface Event {}
 
     private record Founded(List<Member> members) implements Event {}
@@ -86,10 +89,12 @@ final class MemberSupervisor implements AutoCloseable {
     private @Nullable String lastFailure;
 
     /**
-     * The failures for which this node has given up a leadership. It does that once for each,
-     * because the other nodes may have the same.
+     * The failures for which this node has recently given up a leadership. It does that once for
+     * each, because the other nodes may have the same.
      */
     private final Set<String> declined = new HashSet<>();
+
+    private long declinedNanos;
 
     /** Opens the node and its peer link. Does not wait for the other nodes. */
     MemberSupervisor(BrokerOptions options) throws IOException, InterruptedException {
@@ -220,7 +225,11 @@ final class MemberSupervisor implements AutoCloseable {
             return null;
         }
         List<String> failures = current.failedServices();
+        if (electedNanos - declinedNanos > DECLINE_NANOS) {
+            declined.clear();
+        }
         if (declined.addAll(failures)) {
+            declinedNanos = electedNanos;
             return "another node may serve more: " + String.join(", and ", failures);
         }
         delayMillis = 0;

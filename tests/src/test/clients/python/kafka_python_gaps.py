@@ -11,4 +11,5 @@ for record in consumer:
     print("gaps", record.value.decode(errors="ignore"))
     if record.value == b"kept 99":
         break
-assert not consumer.poll(timeout_ms=500), "only empty batches follow"
+rest = consumer.poll(timeout_ms=500)
+assert not rest, f"only empty batches follow, but got {rest}"

@@ -68,9 +68,7 @@ class SlowDiskTest {
 
     @AfterEach
     void stop() throws IOException {
-        if (slowDisk.isHeldByCurrentThread()) {
-            slowDisk.unlock();
-        }
+
         connection.close();
         broker.close();
     }
@@ -100,11 +98,14 @@ class SlowDiskTest {
                         consume(Map.of(), "slow.expiring"));
 
         slowDisk.lock();
-        publish("slow.plain", new BasicProperties.Builder(), "confirmed");
-        publish("slow.expiring", new BasicProperties.Builder().expiration("0"), "confirmed");
-        Await.until("a flush", slowDisk::hasQueuedThreads);
-        Thread.sleep(400);
-        slowDisk.unlock();
+        try {
+            publish("slow.plain", new BasicProperties.Builder(), "confirmed");
+            publish("slow.expiring", new BasicProperties.Builder().expiration("0"), "confirmed");
+            Await.until("a flush", slowDisk::hasQueuedThreads);
+            Thread.sleep(400);
+        } finally {
+            slowDisk.unlock();
+        }
         channel.waitForConfirmsOrDie(20_000);
 
         Await.until(
@@ -123,13 +124,16 @@ class SlowDiskTest {
         Mqtt5Publishes subscriber = subscribe("one", "healthy/#");
 
         slowDisk.lock();
-        publish("slow.x", new BasicProperties.Builder(), "first");
-        publish("healthy.x", new BasicProperties.Builder(), "second");
+        try {
+            publish("slow.x", new BasicProperties.Builder(), "first");
+            publish("healthy.x", new BasicProperties.Builder(), "second");
 
-        assertThat(next(subscriber)).isEqualTo("second");
-        Await.until("the healthy disk's message", () -> queue.contains("second"));
-        assertThat(queuesOfBoth).allMatch(List::isEmpty);
-        slowDisk.unlock();
+            assertThat(next(subscriber)).isEqualTo("second");
+            Await.until("the healthy disk's message", () -> queue.contains("second"));
+            assertThat(queuesOfBoth).allMatch(List::isEmpty);
+        } finally {
+            slowDisk.unlock();
+        }
         Await.until("both messages", () -> queuesOfBoth.stream().allMatch(it -> it.size() == 2));
         assertThat(queuesOfBoth).containsOnly(List.of("first", "second"));
         for (Mqtt5Publishes each : subscribersOfBoth) {

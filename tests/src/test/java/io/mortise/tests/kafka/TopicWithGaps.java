@@ -5,9 +5,13 @@ package io.mortise.tests.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 import java.util.List;
@@ -50,10 +54,28 @@ final class TopicWithGaps {
             sendEmptyBatches(aborter);
             aborter.send(new ProducerRecord<>(TOPIC, "aborted")).get();
             aborter.abortTransaction();
+            // The marker is written after the response. It must precede the last record, because
+            // kafka-python shows it.
+            ConfigWalk.await(
+                    () ->
+                            endOffset(admin, IsolationLevel.READ_COMMITTED)
+                                    == endOffset(admin, IsolationLevel.READ_UNCOMMITTED),
+                    true);
 
             send(producer, 60, 100);
             sendEmptyBatches(producer);
         }
+    }
+
+    private static long endOffset(Admin admin, IsolationLevel level) {
+        var partition = new TopicPartition(TOPIC, 0);
+        return admin.listOffsets(
+                        Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions(level))
+                .partitionResult(partition)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .offset();
     }
 
     private static void send(KafkaProducer<String, String> producer, int from, int to) {

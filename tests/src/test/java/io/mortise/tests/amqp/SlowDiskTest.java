@@ -102,7 +102,7 @@ class SlowDiskTest {
             publish("slow.plain", new BasicProperties.Builder(), "confirmed");
             publish("slow.expiring", new BasicProperties.Builder().expiration("0"), "confirmed");
             Await.until("a flush", slowDisk::hasQueuedThreads);
-            Thread.sleep(400);
+            Thread.sleep(400); // The flush must outlast the time to live of 200 ms.
         } finally {
             slowDisk.unlock();
         }

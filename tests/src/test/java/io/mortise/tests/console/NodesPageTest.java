@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/** What the console and the command line show while a cluster loses one node after another. */
+/** Tests the roles and alarms that the console and the command line show as nodes fail. */
 @Timeout(600)
 class NodesPageTest {
     @Test

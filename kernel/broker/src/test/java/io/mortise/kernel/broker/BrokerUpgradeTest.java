@@ -27,7 +27,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What becomes of an installed plugin when the broker ships another version of it. */
+/** Tests which version of an installed plugin runs after an upgrade of the broker. */
 class BrokerUpgradeTest {
     private static final byte[] OLD = EchoBundles.echo("echo", "1.0.0").bytes();
     private static final byte[] NEW = EchoBundles.echo("echo", "2.0.0").bytes();

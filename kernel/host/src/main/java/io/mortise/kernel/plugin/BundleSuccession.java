@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * match never makes the installed bundle trusted: it only makes the shipped bundle run instead.
  */
 final class BundleSuccession {
-    /** Excludes versions such as {@code 0.5.0-acme}, which mark somebody else's build. */
+    /** Excludes versions such as {@code 0.5.0-acme}, which identify a third-party build. */
     private static final Pattern RELEASE = Pattern.compile("\\d+\\.\\d+\\.\\d+(-SNAPSHOT)?");
 
     private BundleSuccession() {}

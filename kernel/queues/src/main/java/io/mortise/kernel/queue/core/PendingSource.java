@@ -3,7 +3,7 @@
 
 package io.mortise.kernel.queue.core;
 
-/** What {@link PendingSources} knows of a source of messages. */
+/** The state and operations by which {@link PendingSources} schedules a source of messages. */
 public abstract class PendingSource {
     /** True if this source is in its dispatcher's list of sources with pending work. */
     boolean listed;

@@ -140,23 +140,33 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /**
-     * Waits until exactly one running node is ready, and returns its id. A node that has just been
-     * resumed can report that it is ready until it learns of its successor.
+     * Waits until exactly one running node is active and serves clients, and returns its id. A node
+     * that has just been resumed counts as active until it learns of its successor.
      */
     public int awaitActive() throws InterruptedException {
-        List<Integer> ready = new ArrayList<>();
+        List<Integer> active = new ArrayList<>();
         await(
                 "exactly one active node",
                 () -> {
-                    ready.clear();
+                    active.clear();
                     for (int id : ids(State.RUNNING)) {
-                        if (node(id).ready()) {
-                            ready.add(id);
+                        if (isActive(id)) {
+                            active.add(id);
                         }
                     }
-                    return ready.size() == 1;
+                    return active.size() == 1;
                 });
-        return ready.getFirst();
+        return active.getFirst();
+    }
+
+    /** Reads the role from the node's log, because readiness does not identify the active node. */
+    private boolean isActive(int id) throws InterruptedException {
+        if (size() == 1) {
+            return node(id).ready();
+        }
+        String log = node(id).log();
+        return log.lastIndexOf("Node " + id + " is active in term ")
+                > log.lastIndexOf("Node " + id + " leaves its cluster");
     }
 
     /** Waits until all nodes have caught up with an active one, and returns its id. */

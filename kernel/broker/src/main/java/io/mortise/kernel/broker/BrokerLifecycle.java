@@ -222,7 +222,8 @@ final class BrokerLifecycle implements AutoCloseable {
     private NodeDescription describe(@Nullable String lastFailure) {
         List<Endpoint> endpoints =
                 new ConfiguredListeners(options, options.config()).plannedEndpoints();
-        return new NodeDescription(version(), endpoints, options.sharedSettings(), lastFailure);
+        return new NodeDescription(
+                version(), endpoints, options.sharedSettings(), lastFailure, readiness::ready);
     }
 
     /** Opens the control socket, so that the status is available without an active node. */

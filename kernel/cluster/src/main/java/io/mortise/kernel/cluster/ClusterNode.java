@@ -191,6 +191,14 @@ public final class ClusterNode implements AutoCloseable {
                 link(), peer, request, () -> replicator.status().leader() == active);
     }
 
+    /** Returns true if another node is reachable and has reported that it serves clients. */
+    public boolean isReady(int otherNode) {
+        return peers().stream()
+                .filter(it -> it.nodeId() == otherNode && it.reachable())
+                .map(PeerStatus::report)
+                .anyMatch(it -> it != null && it.ready());
+    }
+
     /** Returns the peer link. Call it after {@link #connect}. */
     public PeerLink link() {
         return Objects.requireNonNull(members).link();
@@ -290,7 +298,8 @@ public final class ClusterNode implements AutoCloseable {
                 self.lastFailure(),
                 logs.engines().keySet(),
                 self.endpoints(),
-                self.settings());
+                self.settings(),
+                self.ready().getAsBoolean());
     }
 
     /**

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The facts about a node that do not change while it is open.
@@ -16,12 +17,14 @@ import java.util.Map;
  * @param endpoints the addresses at which clients reach the node while it is active
  * @param settings the settings that should be equal on all nodes, by their name in messages
  * @param lastFailure why the node left its cluster before this opening, or null if it has not
+ * @param ready returns true while the node is active and ready to serve clients; must not block
  */
 public record NodeDescription(
         String version,
         List<Endpoint> endpoints,
         Map<String, String> settings,
-        @Nullable String lastFailure) {
+        @Nullable String lastFailure,
+        BooleanSupplier ready) {
     public NodeDescription {
         endpoints = List.copyOf(endpoints);
         settings = Map.copyOf(settings);

@@ -37,7 +37,8 @@ final class ClusterViewTest {
                 null,
                 Set.of(),
                 List.of(),
-                Map.of("topics.defaults", defaults));
+                Map.of("topics.defaults", defaults),
+                false);
     }
 
     private static PeerStatus reachable(int id, String defaults) {

@@ -23,6 +23,7 @@ import java.util.Set;
  * @param engines the names of the storage engines that the node runs
  * @param endpoints the addresses at which clients reach the node
  * @param settings the settings that other nodes compare with their own
+ * @param ready true if the node is active and ready to serve clients
  */
 public record NodeReport(
         String version,
@@ -34,7 +35,8 @@ public record NodeReport(
         @Nullable String lastFailure,
         Set<String> engines,
         List<Endpoint> endpoints,
-        Map<String, String> settings) {
+        Map<String, String> settings,
+        boolean ready) {
     public NodeReport {
         engines = Set.copyOf(engines);
         endpoints = List.copyOf(endpoints);

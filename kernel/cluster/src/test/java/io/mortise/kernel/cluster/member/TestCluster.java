@@ -55,7 +55,8 @@ final class TestCluster implements AutoCloseable {
                 null,
                 Set.of("segment"),
                 List.of(endpoint),
-                Map.of("a", "b"));
+                Map.of("a", "b"),
+                false);
     }
 
     Members open(int nodeId, Path directory) throws IOException {

@@ -4,6 +4,7 @@ package io.mortise.tests.cluster;
 
 import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.tests.cluster.History.Fault;
+import io.mortise.tests.cluster.NetworkFaults.Direction;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -21,15 +23,29 @@ import java.util.Map;
 import java.util.Random;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /**
- * Stock clients of all four protocols and a connector run while nodes are killed and suspended.
- * {@link HistoryChecker} has the rules that their histories must follow. The system property {@code
- * mortise.seed} repeats the order of a deep run's faults.
+ * Stock clients of all four protocols and a connector run while nodes are killed, suspended and cut
+ * off. {@link HistoryChecker} has the rules that their histories must follow. The test needs root
+ * for its {@link ClusterNetwork}.
+ *
+ * <p>The system property {@code mortise.rounds} is a number of shuffled rounds, or a
+ * comma-separated list of their names. {@code mortise.seed} repeats the random choices of a run.
  */
 class ClusterFaultsTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
-    private static final int DEEP_ROUNDS = 12;
+    private static final int DEEP_ROUNDS = 40;
+
+    /** The second round has a majority only if the deposed node has rejoined. */
+    private static final List<Round> DEFAULT_ROUNDS =
+            List.of(
+                    Round.SUSPEND_ACTIVE,
+                    Round.KILL_ACTIVE,
+                    Round.KILL_ALL,
+                    Round.ISOLATE_ACTIVE,
+                    Round.CUT_ONE_LINK,
+                    Round.DROP_TO_ACTIVE);
 
     /** These clients log each failed attempt to connect. */
     private static final List<Logger> CLIENT_LOGGERS =
@@ -40,7 +56,15 @@ class ClusterFaultsTest {
         SUSPEND_ACTIVE,
         KILL_ALL,
         KILL_FOLLOWER,
-        SUSPEND_FOLLOWER
+        SUSPEND_FOLLOWER,
+        ISOLATE_ACTIVE,
+        ISOLATE_FOLLOWER,
+        DROP_TO_ACTIVE,
+        DROP_FROM_ACTIVE,
+        DROP_TO_FOLLOWER,
+        DROP_FROM_FOLLOWER,
+        CUT_ONE_LINK,
+        FLAP_ACTIVE
     }
 
     /** The logs and the data of a failed run are kept. */
@@ -66,11 +90,23 @@ class ClusterFaultsTest {
 
     @Test
     void threeNodesKeepEveryGuaranteeThroughFaults() throws Exception {
-        if (DEEP) {
-            run(3, shuffledRounds(), 3);
-        } else {
-            // The second round has a majority only if the deposed node has rejoined.
-            run(3, List.of(Round.SUSPEND_ACTIVE, Round.KILL_ACTIVE, Round.KILL_ALL), 2);
+        try (var postgres = new PostgresServer();
+                var network = new ClusterNetwork(directory, 3);
+                var cluster =
+                        ClusterProcesses.inNetwork(directory, network, FaultRun.BROKER_CONFIG);
+                var run = new FaultRun(cluster)) {
+            network.forwardFromNodes(postgres.port());
+            network.start();
+            List<Round> rounds = rounds();
+            System.out.println("Seed " + seed + ", rounds " + rounds + ", files in " + directory);
+            cluster.start();
+            run.start(postgres, directory);
+            var cuts = new NetworkFaults(network, cluster, run, random);
+            for (Round round : rounds) {
+                play(round, cluster, run, cuts);
+            }
+            run.stopAndCheck();
+            run.compareReplicas(DEEP ? 3 : 2);
         }
     }
 
@@ -78,50 +114,75 @@ class ClusterFaultsTest {
     @Test
     @Tag("deep")
     void singleNodeKeepsEveryGuaranteeThroughKills() throws Exception {
-        run(1, Collections.nCopies(3, Round.KILL_ALL), 1);
+        System.out.println("Files in " + directory);
+        try (var postgres = new PostgresServer();
+                var cluster = new ClusterProcesses(directory, 1, FaultRun.BROKER_CONFIG);
+                var run = new FaultRun(cluster)) {
+            cluster.start();
+            run.start(postgres, directory);
+            for (int round = 0; round < 3; round++) {
+                run.beginBurst();
+                killAll(cluster, run);
+            }
+            run.stopAndCheck();
+        }
     }
 
-    /** Returns each kind of round at least twice. */
-    private List<Round> shuffledRounds() {
+    private List<Round> rounds() {
+        String chosen = System.getProperty("mortise.rounds");
+        if (chosen == null) {
+            return DEEP ? shuffledRounds(DEEP_ROUNDS) : DEFAULT_ROUNDS;
+        }
+        return chosen.matches("[0-9]+")
+                ? shuffledRounds(Integer.parseInt(chosen))
+                : Stream.of(chosen.split(",")).map(Round::valueOf).toList();
+    }
+
+    /** Returns rounds in a random order, in which all kinds are about equally frequent. */
+    private List<Round> shuffledRounds(int count) {
+        List<Round> kinds = Arrays.asList(Round.values());
+        Collections.shuffle(kinds, random);
         List<Round> rounds = new ArrayList<>();
-        for (int i = 0; i < DEEP_ROUNDS; i++) {
-            rounds.add(Round.values()[i % Round.values().length]);
+        for (int i = 0; i < count; i++) {
+            rounds.add(kinds.get(i % kinds.size()));
         }
         Collections.shuffle(rounds, random);
         return rounds;
     }
 
-    private void run(int nodes, List<Round> rounds, int replicasToCompare) throws Exception {
-        System.out.println("Seed " + seed + ", rounds " + rounds + ", files in " + directory);
-        try (var postgres = new PostgresServer();
-                var cluster = new ClusterProcesses(directory, nodes, FaultRun.BROKER_CONFIG);
-                var run = new FaultRun(cluster)) {
-            cluster.start();
-            run.start(postgres, directory);
-            for (Round round : rounds) {
-                play(round, cluster, run);
-            }
-            run.stopAndCheck();
-            run.compareReplicas(replicasToCompare);
-        }
-    }
-
-    /** A round does not wait for the node of the previous one to rejoin, so faults can overlap. */
-    private void play(Round round, ClusterProcesses cluster, FaultRun run) throws Exception {
+    /**
+     * A round does not wait for a node that the previous one killed or suspended to rejoin, so
+     * faults can overlap.
+     */
+    private void play(Round round, ClusterProcesses cluster, FaultRun run, NetworkFaults cuts)
+            throws Exception {
+        long startNanos = System.nanoTime();
         int active = cluster.awaitActive();
+        int follower = follower(active, cluster);
         run.beginBurst();
         switch (round) {
             case KILL_ACTIVE -> kill(active, "active", cluster, run);
             case SUSPEND_ACTIVE -> suspend(active, "active", cluster, run);
-            case KILL_FOLLOWER -> kill(follower(active, cluster), "passive", cluster, run);
-            case SUSPEND_FOLLOWER -> suspend(follower(active, cluster), "passive", cluster, run);
-            case KILL_ALL -> {
-                cluster.killAll();
-                Fault fault = run.recordFault("the kill of all nodes");
-                cluster.start();
-                run.awaitProgress(fault);
-            }
+            case KILL_FOLLOWER -> kill(follower, "passive", cluster, run);
+            case SUSPEND_FOLLOWER -> suspend(follower, "passive", cluster, run);
+            case KILL_ALL -> killAll(cluster, run);
+            case ISOLATE_ACTIVE -> cuts.cutOff(active, "active", Direction.BOTH);
+            case ISOLATE_FOLLOWER -> cuts.cutOff(follower, "passive", Direction.BOTH);
+            case DROP_TO_ACTIVE -> cuts.cutOff(active, "active", Direction.INBOUND);
+            case DROP_FROM_ACTIVE -> cuts.cutOff(active, "active", Direction.OUTBOUND);
+            case DROP_TO_FOLLOWER -> cuts.cutOff(follower, "passive", Direction.INBOUND);
+            case DROP_FROM_FOLLOWER -> cuts.cutOff(follower, "passive", Direction.OUTBOUND);
+            case CUT_ONE_LINK -> cuts.separate(active, follower);
+            case FLAP_ACTIVE -> cuts.flap(active);
         }
+        System.out.printf("%s took %.1f s%n", round, (System.nanoTime() - startNanos) / 1e9);
+    }
+
+    private static void killAll(ClusterProcesses cluster, FaultRun run) throws Exception {
+        cluster.killAll();
+        Fault fault = run.recordFault("the kill of all nodes");
+        cluster.start();
+        run.awaitProgress(fault);
     }
 
     private int follower(int active, ClusterProcesses cluster) {

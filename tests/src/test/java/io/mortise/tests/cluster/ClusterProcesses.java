@@ -4,10 +4,13 @@ package io.mortise.tests.cluster;
 
 import static java.util.stream.Collectors.joining;
 
+import io.mortise.cli.Main;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -60,7 +64,17 @@ public final class ClusterProcesses implements AutoCloseable {
      */
     public ClusterProcesses(Path directory, int size, String moreConfig, String... clusterSettings)
             throws IOException {
-        String section = size == 1 ? "" : clusterSection(size, clusterSettings);
+        this(directory, size, _ -> HOST, moreConfig, clusterSettings);
+    }
+
+    private ClusterProcesses(
+            Path directory,
+            int size,
+            IntFunction<String> peerHost,
+            String moreConfig,
+            String... clusterSettings)
+            throws IOException {
+        String section = size == 1 ? "" : clusterSection(size, peerHost, clusterSettings);
         for (int id = 0; id < size; id++) {
             String config = "nodeId: " + id + "\n" + section + moreConfig;
             nodes.add(new BrokerProcess(directory.resolve("node-" + id), config));
@@ -68,10 +82,40 @@ public final class ClusterProcesses implements AutoCloseable {
         states = new ArrayList<>(Collections.nCopies(size, State.DOWN));
     }
 
-    private static String clusterSection(int size, String... settings) {
+    /**
+     * Prepares nodes that run in the namespaces of a network and use a cluster key. Their listeners
+     * are reachable on loopback once the network has been started.
+     */
+    static ClusterProcesses inNetwork(Path directory, ClusterNetwork network, String moreConfig)
+            throws IOException {
+        Path key = directory.resolve("cluster.key");
+        var printed = new StringWriter();
+        var writer = new PrintWriter(printed, true);
+        if (Main.run(writer, writer, "cluster", "key", key.toString()) != 0) {
+            throw new IOException("cluster key: " + printed);
+        }
+        var cluster =
+                new ClusterProcesses(
+                        directory, network.size(), network::address, moreConfig, "key: " + key);
+        for (int id = 0; id < network.size(); id++) {
+            cluster.node(id).under(network.launcher(id));
+            for (int port : cluster.node(id).ports()) {
+                network.forwardToNode(id, port);
+            }
+        }
+        return cluster;
+    }
+
+    private static String clusterSection(int size, IntFunction<String> host, String... settings) {
         String peers =
                 IntStream.range(0, size)
-                        .mapToObj(id -> id + "@" + HOST + ":" + FreePorts.range(PORTS_PER_PEER))
+                        .mapToObj(
+                                id ->
+                                        id
+                                                + "@"
+                                                + host.apply(id)
+                                                + ":"
+                                                + FreePorts.range(PORTS_PER_PEER))
                         .collect(joining(", "));
         var section = new StringBuilder("cluster:\n  peers: [" + peers + "]\n  preview: true\n");
         for (String setting : settings) {
@@ -188,6 +232,21 @@ public final class ClusterProcesses implements AutoCloseable {
                     }
                 });
         return active.get();
+    }
+
+    /** Waits until an active node reports that it cannot reach the given node. */
+    void awaitUnreachable(int id) throws InterruptedException {
+        await(
+                "node " + id + " to be reported as unreachable",
+                () -> {
+                    try {
+                        return node(awaitActive())
+                                .command("cluster", "status")
+                                .contains("node " + id + " is unreachable");
+                    } catch (IOException deposedMeanwhile) {
+                        return false;
+                    }
+                });
     }
 
     /**

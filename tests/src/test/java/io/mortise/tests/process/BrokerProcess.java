@@ -38,6 +38,9 @@ public final class BrokerProcess implements AutoCloseable {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(90);
 
+    /** RocketMQ's VIP channel is this far below its port. */
+    private static final int VIP_PORT_OFFSET = 2;
+
     private final Path directory;
     private final Path home;
     private final int mqttPort;
@@ -79,7 +82,7 @@ public final class BrokerProcess implements AutoCloseable {
         this.amqpPort = FreePorts.next();
         this.managementPort = FreePorts.next();
         this.prometheusPort = FreePorts.next();
-        this.rocketMqPort = FreePorts.range(3) + 2; // with the VIP port
+        this.rocketMqPort = FreePorts.range(VIP_PORT_OFFSET + 1) + VIP_PORT_OFFSET;
         this.grpcPort = FreePorts.next();
         writeConfig();
     }
@@ -349,6 +352,20 @@ public final class BrokerProcess implements AutoCloseable {
 
     public long pid() {
         return process.pid();
+    }
+
+    /** Returns the ports of all listeners. */
+    public List<Integer> ports() {
+        return List.of(
+                mqttPort,
+                kafkaPort,
+                adminPort,
+                amqpPort,
+                managementPort,
+                prometheusPort,
+                rocketMqPort,
+                rocketMqPort - VIP_PORT_OFFSET,
+                grpcPort);
     }
 
     public int mqttPort() {

@@ -89,6 +89,10 @@ public final class PostgresServer implements AutoCloseable {
                 List.of(binary("pg_ctl"), "-D", data.toString(), "-m", "immediate", "-w", "stop"));
     }
 
+    public int port() {
+        return port;
+    }
+
     public String url() {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
     }

@@ -12,7 +12,7 @@ start_mortise_cluster() {
         mkdir -p "$folder/conf"
         {
             echo "nodeId: $id"
-            echo "cluster: {peers: [0@127.0.0.1:18090, 1@127.0.0.1:18190, 2@127.0.0.1:18290], preview: true}"
+            echo "cluster: {peers: [0@127.0.0.1:18090, 1@127.0.0.1:18190, 2@127.0.0.1:18290]}"
             echo "listeners:"
             for listener in kafka mqtt admin amqp amqp-management amqp-prometheus rocketmq-grpc rocketmq; do
                 echo "  $listener: {port: $port}"

@@ -121,13 +121,14 @@ metadata:
 #  clusterId: 22 characters          # ratis: the same on every node; cluster.id in data/meta.properties of the first
 #  peers: [0@host0:9100, 1@host1:9100, 2@host2:9100] # ratis: every node; the ports must be closed to strangers
 
-# An example of a cluster of three or five nodes that replicate all data (preview). The section is the same on every node; only
+# An example of a cluster of three or five nodes that replicate all data. The section is the same on every node; only
 # nodeId differs. It cannot be combined with 'metadata.carrier: ratis'. See docs/administration/configuration.md.
 #cluster:
 #  peers: [0@host0:9100, 1@host1:9100, 2@host2:9100] # every node as id@host:port; each also uses the next port
-#  preview: true                     # required: formats may change between releases
 #  key: cluster.key                  # beside this file, from `mortise cluster key`; optional if all peers are on loopback
 #  electionTimeoutMillis: 1000       # an election starts after 1 to 2 times this long without a leader; 300 to 60000
+#  maxRaftLogBytes: 1GB              # the Raft log that is kept for an absent node; beyond it, that node copies the logs
+#  copyBytesPerSecond: 100MB         # the rate of such a copy, which must exceed the rate at which clients write
 
 # What settings of connectors may refer to instead of holding a secret, as ${file:db.properties:password} and
 # ${env:MORTISE_SECRET_DB}. Who may create a connector may use all of it: see docs/connectors/README.md.

@@ -10,7 +10,7 @@ import { Text } from "../ui/Text";
 interface Member {
   id: number;
   address: string;
-  role: "active" | "passive" | "opening" | "unreachable";
+  role: "active" | "passive" | "opening" | "copying" | "unreachable";
   version: string | null;
   commitIndex: number;
   inSync: boolean;
@@ -23,7 +23,7 @@ interface Replication {
   warnings: string[];
 }
 
-const TONES = { active: "good", passive: "good", opening: "warning", unreachable: "bad" } as const;
+const TONES = { active: "good", passive: "good", opening: "warning", copying: "warning", unreachable: "bad" } as const;
 
 function Members({ active, term, members, warnings }: Replication) {
   const newest = members.find((it) => it.id === active)?.commitIndex ?? -1;

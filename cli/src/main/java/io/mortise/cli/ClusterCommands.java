@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** The {@code cluster} commands. */
 @Command(
         name = "cluster",
-        description = "A cluster of several brokers (preview).",
+        description = "A cluster of several brokers.",
         mixinStandardHelpOptions = true,
         subcommands = {
             ClusterStatusCommand.class,

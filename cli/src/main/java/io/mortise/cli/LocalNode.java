@@ -87,11 +87,7 @@ final class LocalNode {
         }
         var text =
                 new StringBuilder(
-                        "nodeId: "
-                                + id
-                                + "\ncluster:\n  peers: ["
-                                + peers
-                                + "]\n  preview: true\nlisteners:\n");
+                        "nodeId: " + id + "\ncluster:\n  peers: [" + peers + "]\nlisteners:\n");
         for (String listener : LISTENERS) {
             text.append("  ")
                     .append(listener)

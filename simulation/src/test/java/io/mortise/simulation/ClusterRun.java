@@ -39,6 +39,7 @@ final class ClusterRun {
         DEDUPLICATED_RETRY,
         COMPACTED_RANGE,
         THINNED_RANGE,
+        COPY,
         QUEUED_MESSAGE
     }
 
@@ -54,6 +55,7 @@ final class ClusterRun {
     private static final List<String> DISK_ERRORS =
             List.of(
                     "Cannot apply entry ",
+                    "Cannot store the copy ",
                     " is full, so topics ",
                     " to its new storage engine",
                     " cannot force a log to disk",
@@ -79,7 +81,7 @@ final class ClusterRun {
     ClusterRun(long seed, PlantedDefect defect, boolean fullTrace) {
         this.random = new SplittableRandom(seed);
         this.trace = new Trace(fullTrace);
-        this.group = new SimulatedGroup(SIZE, random);
+        this.group = new SimulatedGroup(SIZE, 500L << random.nextInt(8), random);
         var options =
                 new ReplicationOptions(
                         128 << random.nextInt(6),
@@ -87,10 +89,13 @@ final class ClusterRun {
                         random.nextLong(100 * MILLISECOND, 3 * SECOND),
                         2_000 << random.nextInt(5),
                         10 * SECOND,
-                        60 * SECOND);
+                        60 * SECOND,
+                        5_000L << random.nextInt(10),
+                        2_000,
+                        5 * SECOND);
         var setup = new NodeProcess.Setup(SIZE, options, defect);
         for (int nodeId = 0; nodeId < SIZE; nodeId++) {
-            nodes.add(new SimulatedNode(nodeId, setup, group, random, trace));
+            nodes.add(new SimulatedNode(nodeId, setup, group, nodes, random, trace));
         }
         for (int i = 1 + random.nextInt(4); i > 0; i--) {
             TopicModel.Policy policy = pick(List.of(TopicModel.Policy.values()));
@@ -129,6 +134,7 @@ final class ClusterRun {
         nodes.forEach(it -> it.crash(true));
         checkCalmCluster();
         nodes.forEach(it -> counts.merge(Event.DISK_ERROR, (long) it.diskErrors(), Long::sum));
+        nodes.forEach(it -> counts.merge(Event.COPY, (long) it.copies(), Long::sum));
         nodes.forEach(SimulatedNode::stop);
         throwFailure();
     }
@@ -195,7 +201,7 @@ final class ClusterRun {
                         ? nodes.get(newestLeader.nodeId)
                         : pick(nodes);
         int steps = 1 + random.nextInt(25);
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(16)) {
             case 0, 1 -> {
                 trace.note("depose", group.term(), 0, "");
                 group.depose();
@@ -219,6 +225,10 @@ final class ClusterRun {
             case 10 -> node.inject(pick(List.of(Fault.DISK_FULL, Fault.DISK_SLOW)), steps);
             case 11 -> node.inject(Fault.WRITES_STALLED, 2 * steps);
             case 12 -> node.inject(Fault.PAUSED, steps);
+            case 13, 14 -> {
+                crash(List.of(node), true);
+                node.inject(Fault.DOWN, 8 * steps);
+            }
             default -> node.inject(Fault.ISOLATED, 2 * steps);
         }
     }

@@ -49,6 +49,11 @@ final class ClusterSimulationTest {
         assertFound(PlantedDefect.ENTRY_OF_OLD_TERM, "cannot apply the committed batch");
     }
 
+    @Test
+    void findsAMissedTombstone() {
+        assertFound(PlantedDefect.MISSED_TOMBSTONE, "has the wrong latest values");
+    }
+
     /** Requires the defect's own symptom, so that a side effect of planting it does not count. */
     private static void assertFound(PlantedDefect defect, String symptom) {
         boolean found =

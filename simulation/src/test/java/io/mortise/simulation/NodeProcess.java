@@ -4,6 +4,8 @@ package io.mortise.simulation;
 
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.replication.EntryProposer;
+import io.mortise.kernel.cluster.replication.ReplicaCopy;
+import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.ReplicationOptions;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.delivery.DeliveryServices;
@@ -50,6 +52,9 @@ final class NodeProcess {
     /** The name of a second instance of the segment engine, to which topics can move. */
     static final String SECOND_ENGINE = "second";
 
+    /** The reason why a process ends after a complete copy. */
+    static final String COPIED = "it has completed a copy";
+
     private static final Map<String, String> MEMORY_SETTINGS =
             Map.of("maxBytes", "100000000", "whenFull", "refuse");
 
@@ -84,7 +89,9 @@ final class NodeProcess {
             FileLayer disk,
             FakeClock clock,
             RandomGenerator random,
-            GroupLog groupLog)
+            GroupLog groupLog,
+            ReplicaFaults faults,
+            ReplicaCopy.Sources sources)
             throws IOException {
         this.nodeId = nodeId;
         this.clock = clock;
@@ -101,6 +108,7 @@ final class NodeProcess {
                         setup.options(),
                         mount(disk, "data/cluster"),
                         metadataLog,
+                        faults,
                         clock,
                         scheduler,
                         random,
@@ -139,7 +147,8 @@ final class NodeProcess {
                         topics.all().stream()
                                 .map(BrokerTopic::opened)
                                 .toArray(CompletableFuture<?>[]::new))
-                .whenCompleteAsync((_, _) -> join(setup.defect().wrap(groupLog)), supervisor);
+                .whenCompleteAsync(
+                        (_, _) -> join(setup.defect().wrap(groupLog), sources), supervisor);
     }
 
     private record SecondEngine(StorageEngineProvider provider) implements StorageEngineProvider {
@@ -167,7 +176,11 @@ final class NodeProcess {
                 new TestStorageContext(files, settings, clock, scheduler, random, metrics));
     }
 
-    private void join(GroupLog groupLog) {
+    private void join(GroupLog groupLog, ReplicaCopy.Sources sources) {
+        if (replicator.isCopying()) {
+            replicator.copy(sources);
+            return;
+        }
         try {
             replicator.start(groupLog);
         } catch (IOException e) {
@@ -200,6 +213,11 @@ final class NodeProcess {
         @Override
         public void ended(String why) {
             supervisor.execute(() -> endReason = why);
+        }
+
+        @Override
+        public void copied() {
+            ended(COPIED);
         }
     }
 

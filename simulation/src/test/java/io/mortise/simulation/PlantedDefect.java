@@ -49,7 +49,21 @@ enum PlantedDefect {
         GroupLog wrap(GroupLog log) {
             return new AcceptingOldTerms(log);
         }
+    },
+
+    /** A copy continues its log across records that compaction has removed at the source. */
+    MISSED_TOMBSTONE {
+        @Override
+        byte[] changeCopyResponse(byte[] response) {
+            // A successful response begins with 0 and the log's version. This one is always
+            // trusted.
+            return response[0] == 0 ? ByteBuffer.wrap(response).putLong(1, 0).array() : response;
+        }
     };
+
+    byte[] changeCopyResponse(byte[] response) {
+        return response;
+    }
 
     GroupLog wrap(GroupLog log) {
         return log;
@@ -104,6 +118,11 @@ enum PlantedDefect {
         }
 
         @Override
+        public void skipTo(Position copied) throws IOException {
+            log.skipTo(copied);
+        }
+
+        @Override
         public void start(Position applied, Listener target) throws IOException {
             listener = target;
             log.start(applied, this);
@@ -115,7 +134,7 @@ enum PlantedDefect {
         }
 
         @Override
-        public void purge(Position checkpoint) {
+        public void purge(Position checkpoint) throws IOException {
             log.purge(checkpoint);
         }
 
@@ -147,6 +166,11 @@ enum PlantedDefect {
         @Override
         public void ended(String why) {
             Objects.requireNonNull(listener).ended(why);
+        }
+
+        @Override
+        public void behind(String why) {
+            Objects.requireNonNull(listener).behind(why);
         }
     }
 

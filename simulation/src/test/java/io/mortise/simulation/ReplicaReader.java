@@ -104,6 +104,10 @@ final class ReplicaReader {
         long last = BatchHeader.lastOffset(batch, 0);
         model.require(last >= position, "batches are served out of order", base);
         model.require(last < model.committedEnd(), "an uncommitted batch is served", base);
+        if (BatchHeader.recordCount(batch, 0) == 0 && BatchHeader.producerId(batch, 0) < 0) {
+            skipTo(last + 1); // A copy has filled a gap with it.
+            return;
+        }
         Map<Long, Content> records = model.checkServed(batch);
         Placed placed = model.from(base).iterator().next();
         servedBatches.add(placed);

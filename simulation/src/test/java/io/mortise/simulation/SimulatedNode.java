@@ -3,6 +3,10 @@
 package io.mortise.simulation;
 
 import io.mortise.kernel.cluster.group.SimulatedGroup;
+import io.mortise.kernel.cluster.replication.ReplicaCopy;
+import io.mortise.kernel.cluster.replication.ReplicaFaults;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.SimulatedFileLayer;
 import io.mortise.spi.testing.SimulatedFileLayer.Trouble;
@@ -10,6 +14,7 @@ import io.mortise.spi.testing.SimulatedFileLayer.Trouble;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -44,6 +49,9 @@ final class SimulatedNode {
     private final RandomGenerator random;
     private final Trace trace;
     private final SimulatedFileLayer disk;
+    private final List<SimulatedNode> cluster;
+    private ReplicaFaults faults = new ReplicaFaults();
+    private int copies;
     private @Nullable NodeProcess process;
     private Fault fault = Fault.NONE;
     private int faultSteps;
@@ -59,11 +67,13 @@ final class SimulatedNode {
             int nodeId,
             NodeProcess.Setup setup,
             SimulatedGroup group,
+            List<SimulatedNode> cluster,
             RandomGenerator random,
             Trace trace) {
         this.nodeId = nodeId;
         this.setup = setup;
         this.group = group;
+        this.cluster = cluster;
         this.random = random;
         this.trace = trace;
         this.disk = new SimulatedFileLayer(random.nextLong()).slow(clock, MAX_DISK_DELAY_NANOS);
@@ -97,7 +107,16 @@ final class SimulatedNode {
         earlierErrors = diskErrors();
         diskWasUnusable = fault == Fault.DISK_FULL;
         try {
-            var opened = new NodeProcess(nodeId, setup, disk, clock, random, group.newLog(nodeId));
+            var opened =
+                    new NodeProcess(
+                            nodeId,
+                            setup,
+                            disk,
+                            clock,
+                            random,
+                            group.newLog(nodeId),
+                            faults,
+                            new OtherNodes());
             process = opened;
             trace.note("opened", opened.replicator.checkpointIndex(), 0, this);
         } catch (IOException e) {
@@ -107,6 +126,44 @@ final class SimulatedNode {
             }
             disk.killProcess();
         }
+    }
+
+    /** The sources of this node's copies. */
+    private final class OtherNodes implements ReplicaCopy.Sources {
+        @Override
+        public List<Integer> candidates() {
+            List<Integer> ids = new ArrayList<>();
+            for (SimulatedNode other : cluster) {
+                NodeProcess running = reach(other);
+                if (running != null && !running.replicator.isCopying()) {
+                    ids.add(random.nextInt(ids.size() + 1), other.nodeId);
+                }
+            }
+            return ids;
+        }
+
+        private @Nullable NodeProcess reach(SimulatedNode other) {
+            boolean cut =
+                    dying
+                            || fault == Fault.ISOLATED
+                            || other.fault == Fault.ISOLATED
+                            || other.fault == Fault.PAUSED;
+            return cut ? null : other.process;
+        }
+
+        @Override
+        public byte[] call(int sourceId, byte[] request) {
+            NodeProcess source = reach(cluster.get(sourceId));
+            if (source == null) {
+                throw new RefusedException(Reason.BUSY, "it is unreachable");
+            }
+            return setup.defect().changeCopyResponse(source.replicator.serveCopy(request));
+        }
+    }
+
+    /** Returns the number of copies that this node has completed. */
+    int copies() {
+        return copies;
     }
 
     /** Runs one task, and closes the process if it has ended. Returns false if there is none. */
@@ -120,7 +177,15 @@ final class SimulatedNode {
         String reason = running.endReason();
         if (reason != null) {
             trace.note("ended", running.term(), 0, this + ": " + reason);
-            boolean cannotFollow = running.joinRefused() || reason.contains("for the local logs");
+            boolean cannotFollow =
+                    running.joinRefused()
+                            || reason.contains("for the local logs")
+                            || reason.contains("its copy cannot be stored");
+            if (reason.contains("but the cluster has committed it")
+                    || reason.contains("is damaged")) {
+                throw new Violation(this + " has lost records: " + reason);
+            }
+            copies += reason.equals(NodeProcess.COPIED) ? 1 : 0;
             if (cannotFollow && !diskHasFailed()) {
                 throw new Violation(this + " leaves the group with a healthy disk: " + reason);
             }
@@ -158,6 +223,7 @@ final class SimulatedNode {
         dying = true;
         stop();
         dying = false;
+        faults = new ReplicaFaults();
     }
 
     /** Returns true while a killed process releases its memory, which logs meaningless errors. */

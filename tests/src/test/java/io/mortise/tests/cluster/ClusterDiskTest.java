@@ -130,16 +130,11 @@ class ClusterDiskTest {
     }
 
     @Test
-    void aMemberThatLostFilesStaysOutOfTheCluster() throws Exception {
+    void aMemberCopiesLostLogsButStaysOutWithoutItsRaftLog() throws Exception {
         int damaged = cluster.passive();
         Path data = cluster.data(damaged);
         Await.until("a checkpoint with the record", () -> hasCheckpointed(damaged));
         cluster.stop(damaged);
-
-        Files.move(data.resolve("logs"), data.resolve("logs.away"));
-        assertRefused(damaged, "but the cluster has committed it up to offset");
-        Files.move(data.resolve("logs"), data.resolve("logs.empty"));
-        Files.move(data.resolve("logs.away"), data.resolve("logs"));
 
         Files.move(data.resolve("cluster/raft"), data.resolve("raft.away"));
         assertRefused(damaged, "is missing, and replacing a member is not supported yet");
@@ -150,8 +145,11 @@ class ClusterDiskTest {
         Files.move(data, data.resolveSibling("empty"));
         Files.move(away, data);
 
+        Files.move(data.resolve("logs"), data.resolveSibling("lost-logs"));
+        Files.move(data.resolve("metadata"), data.resolveSibling("lost-metadata"));
         cluster.start(damaged);
-        cluster.awaitInSync();
+        cluster.elect(damaged, () -> cluster.awaitActive(id -> id == damaged));
+        assertThat(cluster.awaitActive()).isEqualTo(damaged);
         assertThat(cluster.read("data")).containsExactly("0=first");
     }
 
@@ -179,7 +177,7 @@ class ClusterDiskTest {
     }
 
     @Test
-    void damageOnTheActiveNodeResetsNoSessionInTheCluster() throws Exception {
+    void damageOnTheActiveNodeResetsNoSessionAndIsRepaired() throws Exception {
         int damaged = cluster.awaitActive();
         Mqtt5BlockingClient sleeper = cluster.mqtt("sleeper");
         sleeper.subscribeWith()
@@ -201,9 +199,16 @@ class ClusterDiskTest {
                             log.await(
                                     "another node may have an intact copy of topic"
                                             + " '__mortise_sessions'"));
+            cluster.awaitActive(id -> id != damaged);
+            log.await("because it repairs topic '__mortise_sessions'");
         }
 
-        int active = cluster.awaitActive(id -> id != damaged);
+        Await.until(
+                "the repair",
+                () ->
+                        !cluster.command(cluster.awaitActive(), "cluster status")
+                                .contains("warning"));
+        cluster.elect(damaged, () -> cluster.awaitActive(id -> id == damaged));
         Mqtt5BlockingClient publisher = cluster.mqtt("publisher");
         publisher
                 .publishWith()
@@ -213,12 +218,7 @@ class ClusterDiskTest {
                 .send();
         publisher.disconnect();
         assertThat(cluster.receive("sleeper", 1)).containsExactly("kept");
-        Await.until(
-                "a warning",
-                () ->
-                        cluster.command(active, "cluster status")
-                                .contains(
-                                        "node " + damaged + " leaves clients to the other nodes"));
+        assertThat(cluster.awaitActive()).isEqualTo(damaged);
     }
 
     /** Changes every copy of a text in the files below a folder, and returns their number. */

@@ -64,7 +64,7 @@ final class EmbeddedCluster implements AutoCloseable {
     private final String config;
     private final BiConsumer<Integer, EmbeddedBroker.Builder> customizer;
     private String peers = "";
-    private String key = "";
+    private String settings = "";
     private final List<Integer> kafkaPorts = NODES.stream().map(_ -> FreePorts.next()).toList();
     private final Map<Integer, EmbeddedBroker> running = new TreeMap<>();
 
@@ -95,7 +95,12 @@ final class EmbeddedCluster implements AutoCloseable {
         Path file = folder.resolve("cluster.key");
         var output = new PrintWriter(new StringWriter());
         Main.run(output, output, "cluster", "key", file.toString());
-        key = ", key: '" + file + "'";
+        return with("key: '" + file + "'");
+    }
+
+    /** Adds a setting to the section {@code cluster} of the nodes that start from now on. */
+    EmbeddedCluster with(String setting) {
+        settings += ", " + setting;
         return this;
     }
 
@@ -110,8 +115,8 @@ final class EmbeddedCluster implements AutoCloseable {
     EmbeddedBroker start(int id) throws IOException, InterruptedException {
         // The long timeout avoids elections while other test JVMs take the processors.
         String section =
-                "nodeId: %d\ncluster: {peers: [%s], preview: true, electionTimeoutMillis: 2000%s}\n"
-                        .formatted(id, peers, key);
+                "nodeId: %d\ncluster: {peers: [%s], electionTimeoutMillis: 2000%s}\n"
+                        .formatted(id, peers, settings);
         EmbeddedBroker.Builder builder =
                 builder(data(id)).port("kafka", kafkaPorts.get(id)).config(section + config);
         customizer.accept(id, builder);
@@ -127,6 +132,10 @@ final class EmbeddedCluster implements AutoCloseable {
 
     void stop(int id) {
         requireNonNull(running.remove(id)).close();
+    }
+
+    List<Integer> runningNodes() {
+        return List.copyOf(running.keySet());
     }
 
     Path data(int id) {
@@ -255,16 +264,21 @@ final class EmbeddedCluster implements AutoCloseable {
 
     /** Connects a client with a persistent session to the active node. */
     Mqtt5BlockingClient mqtt(String id) {
-        Mqtt5BlockingClient client = mqttClient(id);
+        return mqtt(awaitActive(), id);
+    }
+
+    /** Connects a client with a persistent session to a node in any role. */
+    Mqtt5BlockingClient mqtt(int node, String id) {
+        Mqtt5BlockingClient client = mqttClient(node, id);
         connect(client);
         return client;
     }
 
-    private Mqtt5BlockingClient mqttClient(String id) {
+    private Mqtt5BlockingClient mqttClient(int node, String id) {
         return Mqtt5Client.builder()
                 .identifier(id)
                 .serverHost("127.0.0.1")
-                .serverPort(active().port("mqtt"))
+                .serverPort(node(node).port("mqtt"))
                 .buildBlocking();
     }
 
@@ -274,7 +288,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     /** Resumes a session, and returns the payloads of its next messages. */
     List<String> receive(String id, int count) throws InterruptedException {
-        Mqtt5BlockingClient client = mqttClient(id);
+        Mqtt5BlockingClient client = mqttClient(awaitActive(), id);
         List<String> payloads = new ArrayList<>();
         try (var inbox = client.publishes(MqttGlobalPublishFilter.ALL)) {
             connect(client);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.backup;
 
+import io.mortise.kernel.partition.engine.ContiguousAppends;
 import io.mortise.kernel.partition.engine.GenerationFile;
 import io.mortise.spi.Durability;
 import io.mortise.spi.RefusedException;
@@ -16,12 +17,10 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
 
 /**
- * Writes the logs of a backup to storage engines and preserves their offsets. Gaps left by
- * compaction are filled with empty batches, because engines require contiguous offsets. Not
- * thread-safe; blocks.
+ * Writes the logs of a backup to storage engines and preserves their offsets. Not thread-safe;
+ * blocks.
  */
 public final class LogRestoration implements BackupVisitor {
     private static final int FORCE_BYTES = 16 << 20;
@@ -65,31 +64,14 @@ public final class LogRestoration implements BackupVisitor {
 
     @Override
     public void batches(ByteBuffer batches) throws IOException {
-        if (log == null) {
+        if (log == null || !batches.hasRemaining()) {
             return;
         }
-        int at = 0;
-        while (at < batches.limit()) {
-            int end = at;
-            long base = BatchHeader.baseOffset(batches, at);
-            long next = base;
-            int epoch = BatchHeader.leaderEpoch(batches, at);
-            while (end < batches.limit()
-                    && BatchHeader.baseOffset(batches, end) == next
-                    && BatchHeader.leaderEpoch(batches, end) == epoch) {
-                next = BatchHeader.lastOffset(batches, end) + 1;
-                end += BatchHeader.sizeInBytes(batches, end);
-            }
-            append(epoch, base, next, batches.slice(at, end - at));
-            at = end;
-        }
-    }
-
-    private void append(int epoch, long base, long next, ByteBuffer run) throws IOException {
-        LogStorage open = opened(base, epoch);
-        fill(open, base, epoch);
-        open.append(epoch, base, next, run);
-        unforced += run.limit();
+        int at = batches.position();
+        ContiguousAppends.append(
+                opened(BatchHeader.baseOffset(batches, at), BatchHeader.leaderEpoch(batches, at)),
+                batches);
+        unforced += batches.remaining();
         if (unforced >= FORCE_BYTES) {
             force();
         }
@@ -137,7 +119,7 @@ public final class LogRestoration implements BackupVisitor {
             return;
         }
         LogStorage open = opened(ended.startOffset(), ended.leaderEpoch());
-        fill(open, ended.endOffset(), ended.leaderEpoch());
+        ContiguousAppends.fill(open, ended.endOffset(), ended.leaderEpoch());
         force();
         if (open.startOffset() < ended.startOffset()) {
             open.advanceStart(ended.startOffset());
@@ -148,36 +130,5 @@ public final class LogRestoration implements BackupVisitor {
             new GenerationFile(states, ended.id())
                     .writeOnly(ended.id(), ended.engine(), ended.startOffset());
         }
-    }
-
-    private static void fill(LogStorage open, long to, int epoch) throws IOException {
-        long from = open.endOffset();
-        while (from < to) {
-            long next = Math.min(to, from + Integer.MAX_VALUE);
-            open.append(epoch, from, next, withoutRecords(from, next, epoch));
-            from = next;
-        }
-    }
-
-    /**
-     * Returns an empty batch, like the one Kafka leaves when compaction has removed all of its
-     * records.
-     */
-    static ByteBuffer withoutRecords(long base, long next, int epoch) {
-        ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
-        batch.putLong(BatchHeader.BASE_OFFSET, base);
-        batch.putInt(BatchHeader.LENGTH, BatchHeader.SIZE - BatchHeader.OVERHEAD);
-        batch.putInt(BatchHeader.LEADER_EPOCH, epoch);
-        batch.put(BatchHeader.MAGIC, (byte) 2);
-        batch.putInt(BatchHeader.LAST_OFFSET_DELTA, (int) (next - base - 1));
-        batch.putLong(BatchHeader.BASE_TIMESTAMP, -1);
-        batch.putLong(BatchHeader.MAX_TIMESTAMP, -1);
-        batch.putLong(BatchHeader.PRODUCER_ID, -1);
-        batch.putShort(BatchHeader.PRODUCER_EPOCH, (short) -1);
-        batch.putInt(BatchHeader.BASE_SEQUENCE, -1);
-        var crc = new CRC32C();
-        crc.update(batch.slice(BatchHeader.ATTRIBUTES, BatchHeader.SIZE - BatchHeader.ATTRIBUTES));
-        batch.putInt(BatchHeader.CRC, (int) crc.getValue());
-        return batch;
     }
 }

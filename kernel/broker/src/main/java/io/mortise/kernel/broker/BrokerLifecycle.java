@@ -6,10 +6,10 @@ import io.mortise.kernel.admin.PassiveAdministration;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.cluster.AdminForwarding;
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.cluster.KnownDamage;
 import io.mortise.kernel.cluster.NodeDescription;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.peer.ClusterKey;
+import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.directory.DataDirectory;
@@ -116,9 +116,9 @@ final class BrokerLifecycle implements AutoCloseable {
      * Connects one opening of a cluster's member to its supervisor.
      *
      * @param roles is notified of the member's role
-     * @param damage is shared by all openings
+     * @param faults is shared by all openings
      */
-    record Supervision(Replicator.Listener roles, KnownDamage damage) {}
+    record Supervision(Replicator.Listener roles, ReplicaFaults faults) {}
 
     /** Starts a single node. */
     static BrokerLifecycle startSingleNode(BrokerOptions options)
@@ -247,8 +247,8 @@ final class BrokerLifecycle implements AutoCloseable {
     }
 
     /** See {@link ClusterNode#join}. */
-    void join(List<Member> members) throws IOException {
-        member().join(members);
+    boolean join(List<Member> members) throws IOException {
+        return member().join(members);
     }
 
     private ClusterNode member() {
@@ -373,7 +373,7 @@ final class BrokerLifecycle implements AutoCloseable {
                 key,
                 files,
                 MetadataCarriers.local(files),
-                supervision.damage(),
+                supervision.faults(),
                 clock,
                 scheduler,
                 random,

@@ -119,7 +119,7 @@ final class MemberRelay implements AutoCloseable {
 
     /** Clients that were waiting when this node was elected are relayed to the node itself. */
     private void followLeader() {
-        GroupStatus group = cluster.replicator().status();
+        GroupStatus group = cluster.group();
         if (group.leader() != leader || group.term() != term) {
             leader = group.leader();
             term = group.term();

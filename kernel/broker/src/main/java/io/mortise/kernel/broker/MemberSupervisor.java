@@ -3,8 +3,8 @@
 
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.cluster.KnownDamage;
 import io.mortise.kernel.cluster.member.Member;
+import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.PlainFailure;
@@ -47,6 +47,8 @@ final class MemberSupervisor implements AutoCloseable {
     /** After this time, a node gives up its leadership again for the same failure. */
     private static final long DECLINE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    private static final String COPIED = "it has completed a copy";
+
     private sealed interface Event {}
 
     private record Founded(List<Member> members) implements Event {}
@@ -56,6 +58,8 @@ final class MemberSupervisor implements AutoCloseable {
     private record Elected(long term) implements Event {}
 
     private record Ended(String why) implements Event {}
+
+    private record Copied() implements Event {}
 
     private record Stop() implements Event {}
 
@@ -72,11 +76,16 @@ final class MemberSupervisor implements AutoCloseable {
         public void ended(String why) {
             queue.add(new Ended(why));
         }
+
+        @Override
+        public void copied() {
+            queue.add(new Copied());
+        }
     }
 
     private final BrokerOptions options;
     private final int nodeId;
-    private final KnownDamage damage = new KnownDamage();
+    private final ReplicaFaults faults = new ReplicaFaults();
     private final Clock clock;
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private final CountDownLatch stop = new CountDownLatch(1);
@@ -102,7 +111,6 @@ final class MemberSupervisor implements AutoCloseable {
         this.clock = options.clock();
         this.nodeId = options.config().nodeId();
         this.current = open();
-        LOG.warn("The cluster is a preview: a later version of Mortise may not open its data");
         DedicatedThreads.start("mortise-cluster", this::run);
     }
 
@@ -119,7 +127,7 @@ final class MemberSupervisor implements AutoCloseable {
     private BrokerLifecycle open() throws IOException, InterruptedException {
         var fresh = new Events();
         events = fresh;
-        var opened = new BrokerLifecycle(options, new BrokerLifecycle.Supervision(fresh, damage));
+        var opened = new BrokerLifecycle(options, new BrokerLifecycle.Supervision(fresh, faults));
         try {
             opened.connect(lastFailure)
                     .whenComplete(
@@ -168,6 +176,7 @@ final class MemberSupervisor implements AutoCloseable {
                         case Refused it -> throw refusal(it.cause());
                         case Elected it -> activate(it.term());
                         case Ended it -> it.why();
+                        case Copied _ -> COPIED;
                         case Stop _ -> null;
                     };
         }
@@ -175,7 +184,11 @@ final class MemberSupervisor implements AutoCloseable {
             current.close();
             return false;
         }
-        LOG.warn("Node {} leaves its cluster and reopens, because {}", nodeId, why);
+        if (why.equals(COPIED)) {
+            delayMillis = 0;
+        } else {
+            LOG.warn("Node {} leaves its cluster and reopens, because {}", nodeId, why);
+        }
         lastFailure = why;
         current.abandon();
         if (clock.nanoTime() - openedNanos > STABLE_NANOS) {
@@ -187,9 +200,10 @@ final class MemberSupervisor implements AutoCloseable {
     /** Returns null on success, and otherwise the reason to reopen the node. */
     private @Nullable String join(List<Member> members) {
         try {
-            current.join(members);
-            hasJoined = true;
-            LOG.info("Node {} has joined its cluster of {} nodes", nodeId, members.size());
+            if (current.join(members)) {
+                hasJoined = true;
+                LOG.info("Node {} has joined its cluster of {} nodes", nodeId, members.size());
+            }
             return null;
         } catch (IOException failed) {
             if (!hasJoined) {

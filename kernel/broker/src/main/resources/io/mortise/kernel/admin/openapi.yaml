@@ -1598,7 +1598,7 @@ paths:
                           properties:
                             id: {type: integer}
                             address: {type: string}
-                            role: {type: string, enum: [active, passive, opening, unreachable]}
+                            role: {type: string, enum: [active, passive, opening, copying, unreachable]}
                             version: {type: [string, 'null']}
                             commitIndex: {type: integer, format: int64}
                             inSync: {type: boolean}

@@ -4,6 +4,7 @@
 package io.mortise.kernel.cluster;
 
 import io.mortise.kernel.cluster.ClusterStatus.NodeStatus;
+import io.mortise.kernel.cluster.group.GroupStatus;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.Members;
 import io.mortise.kernel.cluster.member.NodeReport;
@@ -11,14 +12,14 @@ import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.PeerLink;
 import io.mortise.kernel.cluster.ratis.RatisGroupLog;
+import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.ReplicationOptions;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.cluster.replication.Replicator.Role;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
-import io.mortise.kernel.metadata.MetadataLog;
+import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.partition.LogHost;
-import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Durability;
@@ -44,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -60,6 +62,7 @@ public final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     private static final String DIRECTORY = "cluster";
     private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int CHECKS_PER_REPAIR_TURN = 8;
     private static final long LAST_COMMITS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClusterConfig config;
@@ -70,7 +73,6 @@ public final class ClusterNode implements AutoCloseable {
     private final Scheduler scheduler;
     private final RandomGenerator random;
     private final Replicator replicator;
-    private final KnownDamage damage;
     private final NodeRegistry registry;
     private final ClusterView view;
     private final AdminForwarding forwarding = new AdminForwarding();
@@ -78,22 +80,27 @@ public final class ClusterNode implements AutoCloseable {
     private volatile ClusterStatus status;
     private volatile ReplicaSet replicas;
     private volatile @Nullable Members members;
+    private volatile GroupStatus reportedGroup = GroupStatus.UNKNOWN;
+    private @Nullable PeerSources sources;
     private @Nullable Registration watching;
+
+    /** The number of consecutive checks at which the cluster could have spared this node. */
+    private int spareChecks;
 
     /**
      * Reads this node's checkpoint and metadata. May block.
      *
      * @param data the data directory, locked by this process
      * @param metadata this node's local metadata log, not yet started
-     * @param damage the damage that this process has found, also in earlier openings
+     * @param faults the faults that this process has found, also in earlier openings
      */
     public ClusterNode(
             ClusterConfig config,
             int nodeId,
             @Nullable ClusterKey key,
             DiskFileLayer data,
-            MetadataLog metadata,
-            KnownDamage damage,
+            LocalMetadataLog metadata,
+            ReplicaFaults faults,
             Clock clock,
             Scheduler scheduler,
             RandomGenerator random,
@@ -109,15 +116,18 @@ public final class ClusterNode implements AutoCloseable {
         this.random = random;
         this.replicator =
                 new Replicator(
-                        ReplicationOptions.of(config.electionTimeoutMillis()),
+                        ReplicationOptions.of(
+                                config.electionTimeoutMillis(),
+                                config.maxRaftLogBytes(),
+                                config.copyBytesPerSecond()),
                         files,
                         metadata,
+                        faults,
                         clock,
                         scheduler,
                         random,
                         proposer -> DedicatedThreads.start("mortise-proposer", proposer),
                         new RoleEvents(listener));
-        this.damage = damage;
         replicator.onDamage(this::damaged);
         this.registry = new NodeRegistry(replicator.metadata());
         this.view = new ClusterView(config.peers(), nodeId);
@@ -187,8 +197,7 @@ public final class ClusterNode implements AutoCloseable {
     public Response forward(int active, Request request) {
         Peer peer =
                 config.peers().stream().filter(it -> it.id() == active).findFirst().orElseThrow();
-        return forwarding.forward(
-                link(), peer, request, () -> replicator.status().leader() == active);
+        return forwarding.forward(link(), peer, request, () -> group().leader() == active);
     }
 
     /** Returns true if another node is reachable and has reported that it serves clients. */
@@ -227,24 +236,51 @@ public final class ClusterNode implements AutoCloseable {
                         clock,
                         random);
         members = opened;
+        opened.link()
+                .serveCopies(
+                        request ->
+                                CompletableFuture.supplyAsync(
+                                        () -> replicator.serveCopy(request), scheduler::execute));
         watch(logs, self);
         watching = scheduler.repeat(() -> watch(logs, self), WATCH_NANOS);
         return opened.founded();
     }
 
     /**
-     * Joins the Raft group as a passive node. Call it when all logs have been opened.
+     * Joins the Raft group as a passive node, or first copies what this node lacks. Call it when
+     * all logs have been opened.
      *
-     * @throws IOException if this node is not a complete replica, or Ratis cannot start
+     * @return true if the node has joined
+     * @throws IOException if a log cannot be opened, or Ratis cannot start
      */
-    public void join(List<Member> founded) throws IOException {
+    public boolean join(List<Member> founded) throws IOException {
+        if (replicator.isCopying()) {
+            LOG.info("Node {} copies what it lacks from the other nodes", nodeId);
+            sources = new PeerSources(Objects.requireNonNull(members), config.peers());
+            replicator.copy(sources);
+            return false;
+        }
         replicator.start(
                 new RatisGroupLog(
-                        files, founded, nodeId, key, config.electionTimeoutMillis(), scheduler));
+                        files,
+                        founded,
+                        nodeId,
+                        key,
+                        config.electionTimeoutMillis(),
+                        config.maxRaftLogBytes(),
+                        scheduler));
+        return replicator.role() != Role.ENDED;
     }
 
-    private void damaged(DamagedRange range) {
-        damage.add(range);
+    /**
+     * Returns the status of the group. A node that copies is not in it, and knows the leader from
+     * the other nodes' reports.
+     */
+    public GroupStatus group() {
+        return replicator.isCopying() ? reportedGroup : replicator.status();
+    }
+
+    private void damaged() {
         if (replicator.role() == Role.ACTIVE) {
             yieldIfDamaged();
         }
@@ -255,7 +291,7 @@ public final class ClusterNode implements AutoCloseable {
      * node remains a voter, because its Raft log is intact.
      */
     private void yieldIfDamaged() {
-        String own = damage.describe(replicator.replicas());
+        String own = replicator.damage();
         if (own != null
                 && peers().stream()
                         .map(PeerStatus::report)
@@ -284,6 +320,11 @@ public final class ClusterNode implements AutoCloseable {
         public void ended(String why) {
             listener.ended(why);
         }
+
+        @Override
+        public void copied() {
+            listener.copied();
+        }
     }
 
     private NodeReport report(LogHost logs, NodeDescription self) {
@@ -294,7 +335,8 @@ public final class ClusterNode implements AutoCloseable {
                 replicator.status().term(),
                 replicator.appliedIndex(),
                 logs.fullDisks().stream().findFirst().orElse(null),
-                damage.describe(replicator.replicas()),
+                replicator.damage(),
+                replicator.copyProgress(),
                 self.lastFailure(),
                 logs.engines().keySet(),
                 self.endpoints(),
@@ -322,14 +364,10 @@ public final class ClusterNode implements AutoCloseable {
         NodeReport own = report(logs, self);
         List<PeerStatus> peers = peers();
         replicator.reportFullDisk(ClusterView.fullDisk(own, peers));
+        reportedGroup = ClusterView.reportedGroup(peers);
         ClusterStatus before = status;
         ClusterStatus now =
-                view.update(
-                        replicator.status(),
-                        replicator.checkpointIndex(),
-                        own,
-                        peers,
-                        clock.nanoTime());
+                view.update(group(), replicator.checkpointIndex(), own, peers, clock.nanoTime());
         status = now;
         alarms = view.alarms();
         replicas =
@@ -355,6 +393,29 @@ public final class ClusterNode implements AutoCloseable {
         if (replicator.role() == Role.ACTIVE) {
             registry.update(nodeId, own);
             peers.forEach(this::register);
+        }
+        if (own.damage() != null) {
+            repairIfSpare();
+        }
+    }
+
+    /**
+     * Leaves the group to repair damage while the other nodes are a majority. Nodes wait for
+     * different times, so that two do not leave at once. An active node that has damage like all
+     * others gives way as soon as one of them is repaired.
+     */
+    private void repairIfSpare() {
+        List<Integer> inSync = replicas.inSync();
+        List<PeerStatus> others =
+                peers().stream().filter(it -> inSync.contains(it.nodeId())).toList();
+        spareChecks = others.size() > size() / 2 ? spareChecks + 1 : 0;
+        if (spareChecks <= CHECKS_PER_REPAIR_TURN * (1 + replicas.all().indexOf(nodeId))) {
+            return;
+        }
+        if (replicator.role() == Role.ACTIVE) {
+            yieldIfDamaged();
+        } else {
+            replicator.repair();
         }
     }
 
@@ -387,6 +448,9 @@ public final class ClusterNode implements AutoCloseable {
             watching.close();
         }
         registry.close();
+        if (sources != null) {
+            sources.disconnect();
+        }
         try (Members _ = members) {
             replicator.close();
         }

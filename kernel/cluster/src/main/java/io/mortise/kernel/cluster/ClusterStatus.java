@@ -30,7 +30,8 @@ public record ClusterStatus(
     /**
      * One member of the cluster.
      *
-     * @param role {@code active}, {@code passive}, {@code opening} or {@code unreachable}
+     * @param role {@code active}, {@code passive}, {@code opening}, {@code copying} or {@code
+     *     unreachable}
      * @param version the version of Mortise, or null if it is unknown
      * @param commitIndex the last entry that the member knows to be committed, or -1 if unknown
      * @param inSync true if it is reachable and has recently caught up with the active node

@@ -99,6 +99,22 @@ final class ClusterView {
                 warnings);
     }
 
+    /** Returns the status of the group as far as the reports of the other nodes show it. */
+    static GroupStatus reportedGroup(List<PeerStatus> peers) {
+        GroupStatus newest = GroupStatus.UNKNOWN;
+        Map<Integer, Long> applied = new HashMap<>();
+        for (PeerStatus peer : peers) {
+            NodeReport report = peer.report();
+            if (peer.reachable() && report != null) {
+                applied.put(peer.nodeId(), report.appliedIndex());
+                if (report.role().equals("active") && report.term() > newest.term()) {
+                    newest = new GroupStatus(peer.nodeId(), report.term(), 0, Map.of());
+                }
+            }
+        }
+        return new GroupStatus(newest.leader(), newest.term(), 0, applied);
+    }
+
     /** Returns those warnings of the last update that are alarms. */
     List<Alarm> alarms() {
         return List.copyOf(alarms);
@@ -167,11 +183,13 @@ final class ClusterView {
                             "member-down",
                             node
                                     + " is unreachable"
-                                    + (state.problem() == null ? "" : ": " + state.problem())
-                                    + ". The other nodes keep their Raft logs until it returns"));
+                                    + (state.problem() == null ? "" : ": " + state.problem())));
             return;
         }
-        if (report.role().equals("opening") && report.lastFailure() != null) {
+        if (report.copy() != null) {
+            warnings.add(
+                    alarm("replica-behind", node + " is copying what it lacks: " + report.copy()));
+        } else if (report.role().equals("opening") && report.lastFailure() != null) {
             warnings.add(
                     alarm("member-down", node + " is reopening, because " + report.lastFailure()));
         } else if (!member.inSync() && group.leader() >= 0) {

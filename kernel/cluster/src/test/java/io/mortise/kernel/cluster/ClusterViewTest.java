@@ -35,6 +35,7 @@ final class ClusterViewTest {
                 null,
                 null,
                 null,
+                null,
                 Set.of(),
                 List.of(),
                 Map.of("topics.defaults", defaults),

@@ -592,7 +592,15 @@ public final class LogHost implements AutoCloseable {
         if (replicas != null) {
             replicas.remove(id);
         }
-        return log.control().delete().whenComplete((_, _) -> placements.forget(log.info()));
+        return log.control()
+                .delete()
+                .whenComplete(
+                        (_, _) -> {
+                            placements.forget(log.info());
+                            if (replicas != null) {
+                                replicas.deletionEnded();
+                            }
+                        });
     }
 
     /** Closes all partitions and then all engines. Blocks until all data is written. */

@@ -77,7 +77,8 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         this.holds = trimming.holds();
         this.reads = new LogReads(state, context);
         this.compaction = new LogCompaction(state, control, trimming, context);
-        this.replica = replicas == null ? null : new Replica(state, trimming, replicas);
+        this.replica =
+                replicas == null ? null : new Replica(state, control, trimming, context, replicas);
     }
 
     // Identity and state.

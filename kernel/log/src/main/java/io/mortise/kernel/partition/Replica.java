@@ -4,7 +4,10 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.Replication.Range;
+import io.mortise.kernel.partition.lifecycle.CopyWriter;
+import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.spi.LogId;
 import io.mortise.spi.broker.FetchedBatches;
@@ -12,16 +15,19 @@ import io.mortise.spi.broker.Partition.Visibility;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * This node's copy of a partition, as the cluster's replication uses it. One thread at a time
- * proposes, and one at a time applies. No method blocks.
+ * proposes, and one at a time applies. Only {@link #openForCopy} blocks.
  */
 public final class Replica {
     private final LogStateMachine log;
+    private final LogControl control;
     private final LogTrimming trimming;
+    private final CopyReader copyReader;
     private final Replicas replicas;
 
     /** True while this replica is in the queue of {@link Replicas#pollUnproposed}. */
@@ -30,8 +36,15 @@ public final class Replica {
     /** The offset after the last proposed record. Used only by the proposing thread. */
     private long proposedEnd;
 
-    Replica(LogStateMachine log, LogTrimming trimming, Replicas replicas) {
+    Replica(
+            LogStateMachine log,
+            LogControl control,
+            LogTrimming trimming,
+            PartitionContext context,
+            Replicas replicas) {
         this.log = log;
+        this.control = control;
+        this.copyReader = new CopyReader(log, control, trimming.rewrites(), context);
         this.trimming = trimming;
         this.replicas = replicas;
     }
@@ -106,6 +119,16 @@ public final class Replica {
         }
         trimming.applyThinning(range, needed);
         return true;
+    }
+
+    /** Returns the way in which another node reads this replica to copy it. */
+    public CopyReader copyReader() {
+        return copyReader;
+    }
+
+    /** See {@link LogControl#openForCopy}. */
+    public CopyWriter openForCopy() throws IOException {
+        return control.openForCopy();
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The replicas of a cluster's member. Its {@link LogHost} adds and removes them as it applies the
@@ -30,6 +31,7 @@ public final class Replicas {
     private final Replication replication;
     private final Map<Key, Replica> byKey = new ConcurrentHashMap<>();
     private final Queue<Replica> unproposed = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger deletions = new AtomicInteger();
 
     public Replicas(Replication replication) {
         this.replication = replication;
@@ -47,8 +49,19 @@ public final class Replicas {
         byKey.put(Key.of(replica.id()), replica);
     }
 
+    /** Removes a replica, whose files remain until {@link #deletionEnded} is called. */
     void remove(LogId id) {
+        deletions.incrementAndGet();
         byKey.remove(Key.of(id));
+    }
+
+    void deletionEnded() {
+        deletions.decrementAndGet();
+    }
+
+    /** Returns true while the files of a removed replica are being deleted. */
+    public boolean isDeleting() {
+        return deletions.get() > 0;
     }
 
     public @Nullable Replica find(Key key) {

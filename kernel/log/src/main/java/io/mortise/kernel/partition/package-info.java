@@ -7,8 +7,8 @@
  *
  * <p>Imports {@code directory}, {@code partition.callback}, {@code partition.compaction}, {@code
  * partition.core}, {@code partition.engine}, {@code partition.file}, {@code partition.lifecycle},
- * {@code partition.read}, {@code partition.retention}, {@code partition.ring}, {@code
- * partition.settings}, {@code record}, {@code runtime}.
+ * {@code partition.producer}, {@code partition.read}, {@code partition.retention}, {@code
+ * partition.ring}, {@code partition.settings}, {@code record}, {@code runtime}.
  *
  * <ul>
  *   <li>Offsets are assigned once, in order and without gaps, and a refused append consumes none

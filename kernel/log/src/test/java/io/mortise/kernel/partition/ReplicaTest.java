@@ -84,6 +84,16 @@ final class ReplicaTest {
         }
 
         @Override
+        public boolean isCopying() {
+            return false;
+        }
+
+        @Override
+        public void incomplete(String why) {
+            failures.add(why);
+        }
+
+        @Override
         public void batchesSequenced() {}
 
         @Override
@@ -220,6 +230,7 @@ final class ReplicaTest {
         follower.crash();
 
         assertThat(follower.replica().unavailable()).contains("ends at offset 0", "up to offset 5");
+        assertThat(follower.failures).singleElement().asString().contains("up to offset 5");
     }
 
     @Test

@@ -17,8 +17,15 @@ import java.util.List;
  * @param key the path of the key file, absolute or relative to the configuration directory; null if
  *     the nodes communicate without TLS, which is allowed only on loopback
  * @param electionTimeoutMillis the minimum election timeout; the maximum is twice as long
+ * @param maxRaftLogBytes the size up to which the Raft log keeps entries for a node that lacks them
+ * @param copyBytesPerSecond the rate at which this node copies logs from another one
  */
-public record ClusterConfig(List<Peer> peers, @Nullable String key, int electionTimeoutMillis) {
+public record ClusterConfig(
+        List<Peer> peers,
+        @Nullable String key,
+        int electionTimeoutMillis,
+        long maxRaftLogBytes,
+        long copyBytesPerSecond) {
     public ClusterConfig {
         peers = peers.stream().sorted(Comparator.comparingInt(Peer::id)).toList();
     }

@@ -39,13 +39,14 @@ final class ClusterReader {
         if (section.keys().isEmpty()) {
             return null;
         }
-        section.only("peers", "preview", "key", "electionTimeoutMillis");
-        if (!section.flag("preview", false)) {
-            throw section.fault(
-                    "preview",
-                    "clustering is a preview, and its formats may change between releases. Set"
-                            + " 'preview: true' to accept that, or remove the section 'cluster'");
-        }
+        section.only(
+                "peers",
+                "preview",
+                "key",
+                "electionTimeoutMillis",
+                "maxRaftLogBytes",
+                "copyBytesPerSecond");
+        section.flag("preview", false); // Older configurations have it.
         if (carrier == Carrier.RATIS) {
             throw section.fault(
                     "peers",
@@ -60,7 +61,9 @@ final class ClusterReader {
         return new ClusterConfig(
                 peers,
                 key == null ? null : HomePath.of(section, "key", key),
-                section.integer("electionTimeoutMillis", 1_000, 300, 60_000));
+                section.integer("electionTimeoutMillis", 1_000, 300, 60_000),
+                section.number("maxRaftLogBytes", 1L << 30, 16L << 20, 1L << 40),
+                section.number("copyBytesPerSecond", 100L << 20, 1L << 20, 1L << 40));
     }
 
     private List<Peer> peers() throws ConfigException {

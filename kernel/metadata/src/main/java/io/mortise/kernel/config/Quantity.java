@@ -52,6 +52,7 @@ public final class Quantity {
     private static final List<Unit> UNITS =
             List.of(
                     new Unit("bytes", SIZES, 1, "bytes, or as in 64kB, 16MB, 2GB"),
+                    new Unit("bytespersecond", SIZES, 1, "bytes, or as in 64kB, 16MB, 2GB"),
                     new Unit("ms", DURATIONS, 1, "milliseconds, or as in 30s, 12h, 7d"),
                     new Unit("millis", DURATIONS, 1, "milliseconds, or as in 30s, 12h, 7d"),
                     new Unit("seconds", DURATIONS, 1_000, "seconds, or as in 30s, 12h, 7d"),

@@ -135,6 +135,32 @@ public final class LocalMetadataLog implements MetadataLog {
         }
     }
 
+    /**
+     * Durably replaces the whole state with another node's snapshot. After a failure, the log must
+     * be opened again.
+     */
+    public void install(List<byte[]> snapshot) throws IOException {
+        lock.lock();
+        try {
+            FrameFile old = active;
+            StateMachine told = machine;
+            if (old == null || told == null) {
+                throw new IOException("the metadata log is not open");
+            }
+            long next = old.nextIndex() + 1;
+            active = null;
+            old.close();
+            String path = directory + "/" + LocalFiles.snapshotName(next);
+            SnapshotFile.write(files, directory, path, next, snapshot);
+            active = LocalFiles.createLog(files, directory, next);
+            suspect = false;
+            told.restore(snapshot);
+            LocalFiles.deleteBelow(files, directory, next);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private static long bytes(List<byte[]> chunks) {
         long bytes = 0;
         for (byte[] chunk : chunks) {

@@ -64,10 +64,18 @@ final class ClusterReaderTest {
     }
 
     @Test
-    void requiresPreview() {
-        assertThatThrownBy(() -> BrokerConfigReader.read("f", "cluster: {peers: [" + LOCAL + "]}"))
-                .hasMessageContaining("cluster.preview")
-                .hasMessageContaining("'preview: true'");
+    void doesNotNeedPreview() throws Exception {
+        assertThat(BrokerConfigReader.read("f", "cluster: {peers: [" + LOCAL + "]}").cluster())
+                .isNotNull()
+                .isEqualTo(read(LOCAL).cluster());
+    }
+
+    @Test
+    void readsTheLimitsOfCatchingUp() throws Exception {
+        assertThat(read(LOCAL, "  maxRaftLogBytes: 64MB", "  copyBytesPerSecond: 2MB").cluster())
+                .extracting(ClusterConfig::maxRaftLogBytes, ClusterConfig::copyBytesPerSecond)
+                .containsExactly(64L << 20, 2L << 20);
+        refused("cluster.maxRaftLogBytes", LOCAL, "  maxRaftLogBytes: 1MB");
     }
 
     @Test

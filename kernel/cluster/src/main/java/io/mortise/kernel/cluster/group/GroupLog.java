@@ -37,7 +37,20 @@ public interface GroupLog extends AutoCloseable {
          * log has failed. May be called more than once, and on any thread.
          */
         void ended(String why);
+
+        /**
+         * Called when the leader has purged entries that this member lacks. May be called more than
+         * once, and on any thread.
+         */
+        void behind(String why);
     }
+
+    /**
+     * Prepares {@link #start} at a committed position that this member has reached by a copy. If
+     * its log does not have that entry, all its entries are older or were never committed, and are
+     * deleted. Its term and vote remain. May block, and may be repeated.
+     */
+    void skipTo(Position copied) throws IOException;
 
     /**
      * Joins the group. May block.
@@ -61,9 +74,9 @@ public interface GroupLog extends AutoCloseable {
 
     /**
      * Allows the log to delete the entries up to a checkpoint. It keeps those that another member
-     * may still need.
+     * may still need, as far as its size limit allows.
      */
-    void purge(Position checkpoint);
+    void purge(Position checkpoint) throws IOException;
 
     /**
      * Hands the leadership to the most up-to-date member, and blocks until that has an outcome.

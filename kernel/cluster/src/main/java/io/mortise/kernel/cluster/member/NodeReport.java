@@ -19,6 +19,7 @@ import java.util.Set;
  * @param appliedIndex the index of the last Raft entry that the node has applied
  * @param fullDisk a description of the node's full disk, or null if no disk is full
  * @param damage a description of damaged records on the node, or null if none are known
+ * @param copy the progress of the node's copy from another one, or null if it does not copy
  * @param lastFailure why the node last left its cluster, or null if it has not
  * @param engines the names of the storage engines that the node runs
  * @param endpoints the addresses at which clients reach the node
@@ -32,6 +33,7 @@ public record NodeReport(
         long appliedIndex,
         @Nullable String fullDisk,
         @Nullable String damage,
+        @Nullable String copy,
         @Nullable String lastFailure,
         Set<String> engines,
         List<Endpoint> endpoints,

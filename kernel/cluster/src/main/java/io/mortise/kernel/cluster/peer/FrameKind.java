@@ -13,7 +13,10 @@ public enum FrameKind {
     RELAY(2, FrameKind.SMALL_BYTES),
 
     /** Asks the active node to handle a request of the command line. */
-    ADMIN(3, 32 << 20);
+    ADMIN(3, 32 << 20),
+
+    /** Asks a node for a part of its replica. A response must hold the largest record batch. */
+    COPY(4, 128 << 20);
 
     static final int SMALL_BYTES = 256 * 1024;
 

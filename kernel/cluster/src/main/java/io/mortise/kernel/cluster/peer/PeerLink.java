@@ -74,6 +74,9 @@ public final class PeerLink implements AutoCloseable {
                     CompletableFuture.failedFuture(
                             new IllegalStateException("nothing handles the request"));
 
+    /** Null until the node has opened its logs. */
+    private volatile @Nullable Function<byte[], CompletionStage<byte[]>> copies;
+
     private PeerLink(@Nullable ClusterKey key, Responder responder, Duration idleTimeout) {
         this.tls = key == null ? null : key.newContext();
         this.responder = responder;
@@ -193,6 +196,11 @@ public final class PeerLink implements AutoCloseable {
         administration = handler;
     }
 
+    /** Sets the handler of {@link FrameKind#COPY} requests. It must not block. */
+    public void serveCopies(Function<byte[], CompletionStage<byte[]>> handler) {
+        copies = handler;
+    }
+
     /** Closes the port and all connections, and joins the event loop. */
     @Override
     public void close() {
@@ -211,6 +219,8 @@ public final class PeerLink implements AutoCloseable {
                 relay(context, request.payload());
             } else if (request.kind() == FrameKind.ADMIN) {
                 administer(context, request.payload());
+            } else if (request.kind() == FrameKind.COPY) {
+                copy(context, request.payload());
             } else {
                 respond(
                         context,
@@ -234,6 +244,24 @@ public final class PeerLink implements AutoCloseable {
                                                     FrameKind.ADMIN,
                                                     response,
                                                     context::close);
+                                        } else {
+                                            exceptionCaught(context, failure);
+                                        }
+                                    });
+        }
+
+        private void copy(ChannelHandlerContext context, byte[] request) {
+            Function<byte[], CompletionStage<byte[]>> handler = copies;
+            if (handler == null) {
+                var _ = context.close();
+                return;
+            }
+            var _ =
+                    handler.apply(request)
+                            .whenComplete(
+                                    (response, failure) -> {
+                                        if (failure == null) {
+                                            respond(context, FrameKind.COPY, response, () -> {});
                                         } else {
                                             exceptionCaught(context, failure);
                                         }

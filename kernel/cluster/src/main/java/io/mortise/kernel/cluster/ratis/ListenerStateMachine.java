@@ -79,6 +79,12 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
         }
     }
 
+    void behind(String why) {
+        if (!detached) {
+            listener.behind(why);
+        }
+    }
+
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage)
             throws IOException {
@@ -142,9 +148,8 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
         String why =
                 "its Raft log ends before entry "
                         + first.getIndex()
-                        + ", where the leader's begins, and copying a replica from another node is"
-                        + " not supported yet";
-        end(why);
-        return CompletableFuture.failedFuture(new IOException(why));
+                        + ", where the leader's begins";
+        behind(why);
+        return new CompletableFuture<>(); // The server is closed before the copy begins.
     }
 }

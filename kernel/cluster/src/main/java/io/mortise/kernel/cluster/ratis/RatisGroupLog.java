@@ -58,13 +58,22 @@ public final class RatisGroupLog implements GroupLog {
 
     private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** Ratis keeps about 100 bytes on the heap for each entry of its log. */
+    private static final long MAX_ENTRIES = 200_000;
+
+    /** A follower that receives none of the committed entries for so many timeouts is behind. */
+    private static final int STALLED_TIMEOUTS = 30;
+
     private final DiskFileLayer files;
     private final TermFile termFile;
     private final List<Member> members;
     private final RaftGroupId groupId;
 
     /** The folder of the log's segments. */
-    private final String segments;
+    private final String folder;
+
+    private final Segments segments;
+    private final long maxBytes;
 
     private final Member self;
     private final RaftPeerId selfId;
@@ -76,6 +85,15 @@ public final class RatisGroupLog implements GroupLog {
     private volatile @Nullable Running running;
     private volatile List<Registration> tasks = List.of();
     private volatile long purgedIndex = -1;
+    private volatile boolean skipped;
+
+    // Used only by the task that purges.
+    private Position measuredCheckpoint = Position.NONE;
+    private long firstIndexWithinLimit;
+
+    // Used only by the task that watches.
+    private long watchedNextIndex;
+    private long stalledNanos;
 
     private record Running(
             RaftServer server, RaftServer.Division division, ListenerStateMachine machine) {}
@@ -85,6 +103,7 @@ public final class RatisGroupLog implements GroupLog {
      *
      * @param files the folder of the cluster's files
      * @param key the key for mutual TLS, or null for plain connections
+     * @param maxBytes the size up to which the log keeps entries for other members
      */
     public RatisGroupLog(
             DiskFileLayer files,
@@ -92,12 +111,15 @@ public final class RatisGroupLog implements GroupLog {
             int nodeId,
             @Nullable ClusterKey key,
             int electionTimeoutMillis,
+            long maxBytes,
             Scheduler scheduler) {
         this.files = files;
         this.termFile = new TermFile(files);
         this.members = List.copyOf(members);
         this.groupId = groupId(members);
-        this.segments = DIRECTORY + "/" + groupId.getUuid() + "/current";
+        this.folder = DIRECTORY + "/" + groupId.getUuid() + "/current";
+        this.segments = new Segments(files, folder);
+        this.maxBytes = maxBytes;
         this.self = members.stream().filter(it -> it.nodeId() == nodeId).findFirst().orElseThrow();
         this.selfId = RaftPeerId.valueOf(self.raftId());
         this.key = key;
@@ -112,12 +134,18 @@ public final class RatisGroupLog implements GroupLog {
     }
 
     @Override
+    public void skipTo(Position copied) throws IOException {
+        segments.deleteUnlessContinuing(copied);
+        skipped = true;
+    }
+
+    @Override
     public void start(Position applied, Listener listener) throws IOException {
         ExitUtils.disableSystemExit(); // Ratis would end the process if its port is in use
-        boolean formatted = files.exists(segments + "/raft-meta");
+        boolean formatted = files.exists(folder + "/raft-meta");
         if (formatted) {
-            termFile.recoverVote(segments, self.raftId());
-            SegmentInspection.truncateTornEntry(files, segments);
+            termFile.recoverVote(folder, self.raftId());
+            SegmentInspection.truncateTornEntry(files, folder);
         } else if (termFile.exists()) {
             throw new IOException(
                     "its Raft log in "
@@ -199,12 +227,7 @@ public final class RatisGroupLog implements GroupLog {
 
     /** Checks, by the names of the segments, that the log continues where the checkpoint ends. */
     private void requireEntriesAfter(Position applied) throws IOException {
-        long first =
-                files.list(segments).stream()
-                        .filter(name -> name.matches("log_(inprogress_[0-9]+|[0-9]+-[0-9]+)"))
-                        .mapToLong(name -> Long.parseLong(name.replaceAll("^[a-z_]+|-.*", "")))
-                        .min()
-                        .orElse(applied.index() < 0 ? 0 : Long.MAX_VALUE);
+        long first = segments.firstIndex(applied.index() < 0 || skipped ? 0 : Long.MAX_VALUE);
         if (first > applied.index() + 1) {
             throw new IOException(
                     "its Raft log lacks entry "
@@ -226,6 +249,26 @@ public final class RatisGroupLog implements GroupLog {
             now.machine().end("its Raft server has closed after an error");
         } else if (leaderTerm >= 0 && (!info.isLeader() || info.getCurrentTerm() != leaderTerm)) {
             now.machine().end("it lost the leadership of term " + leaderTerm);
+        } else {
+            watchForStall(now);
+        }
+    }
+
+    /**
+     * Ratis neither sends entries nor requests a copy if a follower's checkpoint ends exactly where
+     * the leader's log begins.
+     */
+    private void watchForStall(Running now) {
+        GroupStatus status = status();
+        long nextIndex = now.division().getRaftLog().getNextIndex();
+        boolean lacksEntries =
+                status.commitIndexes().getOrDefault(status.leader(), -1L) >= nextIndex;
+        stalledNanos =
+                lacksEntries && nextIndex == watchedNextIndex ? stalledNanos + WATCH_NANOS : 0;
+        watchedNextIndex = nextIndex;
+        if (TimeUnit.NANOSECONDS.toMillis(stalledNanos)
+                > STALLED_TIMEOUTS * (long) electionTimeoutMillis) {
+            now.machine().behind("the leader does not send it entry " + nextIndex);
         }
     }
 
@@ -278,16 +321,22 @@ public final class RatisGroupLog implements GroupLog {
     }
 
     @Override
-    public void purge(Position checkpoint) {
+    public void purge(Position checkpoint) throws IOException {
         Running now = running;
         Map<Integer, Long> committed = status().commitIndexes();
-        if (now == null || committed.size() < members.size()) {
+        if (now == null || committed.isEmpty()) {
             return;
+        }
+        RaftLog log = now.division().getRaftLog();
+        if (!checkpoint.equals(measuredCheckpoint)) {
+            measuredCheckpoint = checkpoint;
+            firstIndexWithinLimit =
+                    Math.max(segments.firstIndexWithin(maxBytes), log.getNextIndex() - MAX_ENTRIES);
         }
         // The last entry that all members have stays, because a leader sends it as the previous
         // one.
-        long index = Math.min(checkpoint.index(), Collections.min(committed.values())) - 1;
-        RaftLog log = now.division().getRaftLog();
+        long needed = committed.size() < members.size() ? 0 : Collections.min(committed.values());
+        long index = Math.min(checkpoint.index(), Math.max(needed, firstIndexWithinLimit)) - 1;
         if (index > purgedIndex && index >= log.getStartIndex()) {
             purgedIndex = index;
             var _ = log.purge(index);

@@ -7,6 +7,8 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,12 +56,37 @@ final class SegmentInspection {
         }
     }
 
-    private static void inspect(StorageFile file, String name) throws IOException {
+    /**
+     * Returns the term of an entry of a segment, or -1 if the segment ends before it.
+     *
+     * @param number the number of entries that precede it in the segment
+     */
+    static long termOf(FileLayer files, String path, long number) throws IOException {
+        ByteBuffer bytes;
+        try (StorageFile file = files.open(path, OpenMode.READ)) {
+            bytes = contents(file);
+        }
+        int at = HEADER_BYTES;
+        for (long skipped = 0; skipped < number && at > 0; skipped++) {
+            at = endOfEntry(bytes, at);
+        }
+        if (at < 0 || endOfEntry(bytes, at) < 0) {
+            return -1;
+        }
+        CodedInputStream entry = CodedInputStream.newInstance(bytes.position(at));
+        return LogEntryProto.parseFrom(entry.readBytes()).getTerm();
+    }
+
+    private static ByteBuffer contents(StorageFile file) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
         while (bytes.hasRemaining() && file.read(bytes, bytes.position()) > 0) {
             // Read until the buffer is full or the file ends.
         }
-        bytes.flip();
+        return bytes.flip();
+    }
+
+    private static void inspect(StorageFile file, String name) throws IOException {
+        ByteBuffer bytes = contents(file);
         int end = HEADER_BYTES;
         for (int next; (next = endOfEntry(bytes, end)) > 0; ) {
             end = next;

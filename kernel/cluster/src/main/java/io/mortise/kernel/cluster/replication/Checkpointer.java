@@ -62,7 +62,7 @@ final class Checkpointer {
         if (pending == null && isDue(progress, appliedBytes)) {
             notedNanos = clock.nanoTime();
             notedBytes = appliedBytes;
-            pending = new Checkpoint(progress, currentRanges());
+            pending = new Checkpoint(progress, currentRanges(), false);
         }
         Checkpoint next = pending;
         if (next != null && isForced(next)) {
@@ -70,6 +70,13 @@ final class Checkpointer {
             written = next;
             pending = null;
         }
+    }
+
+    /** Writes another node's checkpoint, after all logs have been copied up to it. May block. */
+    void adopt(Checkpoint other) throws IOException {
+        var copied = new Checkpoint(other.progress(), other.ranges(), true);
+        file.write(copied.encode());
+        written = copied;
     }
 
     private boolean isDue(Progress progress, long appliedBytes) {

@@ -3,32 +3,40 @@
 
 package io.mortise.kernel.cluster.replication;
 
+import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * The metadata log of a cluster's member. Entries travel in the group's log, and each node appends
  * the committed ones to its local log. A node can therefore open its topics without a majority.
  */
 final class ReplicatedMetadataLog implements MetadataLog {
-    private final MetadataLog local;
+    private final LocalMetadataLog local;
+    private final LongSupplier version;
     private final Function<ByteBuffer, CompletionStage<Void>> proposer;
     private volatile CompletionStage<Void> stored = CompletableFuture.completedFuture(null);
 
     /**
      * Creates the log.
      *
-     * @param local a log that stores and applies an entry synchronously
+     * @param version returns the version of the metadata that this log has applied
      */
-    ReplicatedMetadataLog(MetadataLog local, Function<ByteBuffer, CompletionStage<Void>> proposer) {
+    ReplicatedMetadataLog(
+            LocalMetadataLog local,
+            LongSupplier version,
+            Function<ByteBuffer, CompletionStage<Void>> proposer) {
         this.local = local;
+        this.version = version;
         this.proposer = proposer;
     }
 
@@ -58,6 +66,16 @@ final class ReplicatedMetadataLog implements MetadataLog {
     /** Stores and applies a committed entry, or throws. Blocks. */
     void applyCommitted(byte[] entry) {
         local.propose(entry).toCompletableFuture().join();
+    }
+
+    /** Replaces the metadata with another node's snapshot, unless that is older. Blocks. */
+    void installIfNewer(long snapshotVersion, List<byte[]> snapshot) throws IOException {
+        if (snapshotVersion > version.getAsLong()) {
+            local.install(snapshot);
+            if (version.getAsLong() < snapshotVersion) {
+                throw new IOException("the other node's metadata cannot be applied");
+            }
+        }
     }
 
     @Override

@@ -6,8 +6,8 @@ package io.mortise.kernel.cluster.replication;
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.group.GroupLog.Position;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
-import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
 import io.mortise.kernel.partition.Replicas.Key;
@@ -15,6 +15,7 @@ import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.Replication;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
@@ -44,12 +45,14 @@ import java.util.random.RandomGenerator;
  *
  * <pre>
  * OPENING --start--&gt; PASSIVE --elected--&gt; ACTIVE
+ * OPENING --copy--&gt; COPYING
  * any role --deposed, failed or closed--&gt; ENDED
  * </pre>
  *
  * <p>An instance never continues after it has ended. The node then closes its logs, which discards
  * their uncommitted batches and all state that was built on them, and creates a new instance that
- * applies entries from the checkpoint.
+ * applies entries from the checkpoint. If the node lacks what the group's log no longer has, the
+ * new instance copies it from another node and ends in turn.
  */
 public final class Replicator implements Replication, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
@@ -59,6 +62,8 @@ public final class Replicator implements Replication, AutoCloseable {
     public enum Role {
         /** The node opens its logs and is not in the group yet. */
         OPENING,
+        /** The node copies logs from another node, and is not in the group. */
+        COPYING,
         /** The node applies the entries of another node. */
         PASSIVE,
         /** The node is the leader. */
@@ -68,9 +73,9 @@ public final class Replicator implements Replication, AutoCloseable {
 
         boolean canChangeTo(Role next) {
             return switch (this) {
-                case OPENING -> next == PASSIVE || next == ENDED;
+                case OPENING -> next == COPYING || next == PASSIVE || next == ENDED;
                 case PASSIVE -> next == ACTIVE || next == ENDED;
-                case ACTIVE -> next == ENDED;
+                case COPYING, ACTIVE -> next == ENDED;
                 case ENDED -> false;
             };
         }
@@ -83,6 +88,9 @@ public final class Replicator implements Replication, AutoCloseable {
 
         /** Called when the node must be reopened. Not called for {@link #close}. */
         void ended(String why);
+
+        /** Called when a copy is complete, and the node must be reopened to join the group. */
+        void copied();
     }
 
     private final ReplicationOptions options;
@@ -99,6 +107,9 @@ public final class Replicator implements Replication, AutoCloseable {
     private final ReplicatedMetadataLog metadataLog;
     private final Metadata metadata;
     private final EntryApplier applier;
+    private final CopySource copySource;
+    private final ReplicaFaults faults;
+    private final boolean copying;
 
     /** Held while a checkpoint is prepared, so that none is written after {@link #close}. */
     private final ReentrantLock checkpointing = new ReentrantLock();
@@ -112,7 +123,11 @@ public final class Replicator implements Replication, AutoCloseable {
     private volatile List<Registration> tasks = List.of();
     private volatile LongSupplier orderStamp = () -> 0;
     private volatile @Nullable String fullDisk;
-    private volatile Consumer<DamagedRange> damageListener = _ -> {};
+    private volatile Runnable damageListener = () -> {};
+    private volatile @Nullable ReplicaCopy copy;
+
+    /** The problem of a log that must be copied before this node can join, or null. */
+    private volatile @Nullable String incompleteLog;
 
     /** When the current entry began to wait for a log, or null if it does not wait. */
     private volatile @Nullable Long waitingSinceNanos;
@@ -122,12 +137,14 @@ public final class Replicator implements Replication, AutoCloseable {
      *
      * @param files the folder of the cluster's files
      * @param local this node's metadata log, not yet started
+     * @param faults shared by all instances of this node
      * @param threads starts a dedicated thread that runs the given proposer until it returns
      */
     public Replicator(
             ReplicationOptions options,
             FileLayer files,
-            MetadataLog local,
+            LocalMetadataLog local,
+            ReplicaFaults faults,
             Clock clock,
             Scheduler scheduler,
             RandomGenerator random,
@@ -139,11 +156,17 @@ public final class Replicator implements Replication, AutoCloseable {
         this.scheduler = scheduler;
         this.threads = threads;
         this.listener = listener;
+        this.faults = faults;
         this.checkpointer = new Checkpointer(files, replicas, options, clock);
         this.initial = checkpointer.written();
         this.applier = new EntryApplier(replicas, this::applyMetadata, initial.progress());
-        this.metadataLog = new ReplicatedMetadataLog(local, this::submit);
+        this.metadataLog =
+                new ReplicatedMetadataLog(local, () -> metadata().image().version(), this::submit);
         this.metadata = Metadata.open(metadataLog, scheduler, random);
+        this.copySource =
+                new CopySource(
+                        replicas, metadata, checkpointer, options.entryBytes(), random.nextLong());
+        this.copying = faults.takeCopyRequest();
     }
 
     /** Returns the replicated metadata, which the caller must close after this object. */
@@ -157,15 +180,31 @@ public final class Replicator implements Replication, AutoCloseable {
     }
 
     /**
-     * Joins the group. Call it when every log has been opened or has failed to open. May block.
+     * Joins the group, unless this node {@link #isCopying}. Call it when every log has been opened
+     * or has failed to open. A node that lacks committed records ends instead, to copy them. May
+     * block.
      *
      * @param log taken by this object, also if the call fails
-     * @throws IOException if this node is not a complete replica, and so must not vote
+     * @throws IOException if a log or the group's log cannot be opened
      */
     public void start(GroupLog log) throws IOException {
         group = log;
-        requireCompleteReplica();
+        boolean lacksMetadata = !initial.ranges().isEmpty() && metadata.image().version() == 0;
+        String incomplete = lacksMetadata ? "its metadata is missing" : incompleteLog;
+        if (incomplete != null) {
+            endForCopy(incomplete);
+            return;
+        }
+        for (Replica replica : replicas.all()) {
+            String unavailable = replica.unavailable();
+            if (unavailable != null) {
+                throw new IOException(unavailable);
+            }
+        }
         if (transitionTo(Role.PASSIVE)) {
+            if (initial.copied()) {
+                log.skipTo(initial.progress().position());
+            }
             log.start(initial.progress().position(), new GroupEvents());
             // Separate tasks, so that a hanging disk does not suspend the timeouts.
             tasks =
@@ -175,17 +214,65 @@ public final class Replicator implements Replication, AutoCloseable {
         }
     }
 
-    private void requireCompleteReplica() throws IOException {
-        if (!initial.ranges().isEmpty() && metadata.image().version() == 0) {
-            throw new IOException(
-                    "its metadata is missing, and copying it from another node is not supported"
-                            + " yet");
+    // Copies.
+
+    /** Starts the copy of a node that {@link #isCopying}, in place of {@link #start}. */
+    public void copy(ReplicaCopy.Sources sources) {
+        if (transitionTo(Role.COPYING)) {
+            var created =
+                    new ReplicaCopy(
+                            sources,
+                            replicas,
+                            metadataLog,
+                            checkpointer,
+                            faults,
+                            options,
+                            clock,
+                            scheduler,
+                            this::copyEnded);
+            copy = created;
+            created.start();
         }
-        for (Replica replica : replicas.all()) {
-            String unavailable = replica.unavailable();
-            if (unavailable != null) {
-                throw new IOException(unavailable);
-            }
+    }
+
+    private void copyEnded(@Nullable String failure) {
+        if (failure != null) {
+            failed(failure);
+        } else if (end()) {
+            listener.copied();
+        }
+    }
+
+    private void endForCopy(String why) {
+        if (end()) {
+            faults.requestCopy();
+            listener.ended(why);
+        }
+    }
+
+    /** Describes the progress of this node's copy, or returns null if it does not copy. */
+    public @Nullable String copyProgress() {
+        ReplicaCopy running = copy;
+        return running == null ? null : running.progress();
+    }
+
+    /** Returns the response to a request of a node that copies this one. May block. */
+    public byte[] serveCopy(byte[] request) {
+        return copying
+                ? CopyProtocol.refusal(new Refusal(Reason.BUSY, "it is copying logs itself"))
+                : copySource.respond(request);
+    }
+
+    /** Describes damaged records of this node, or returns null if none are known. */
+    public @Nullable String damage() {
+        return faults.describeDamage(replicas);
+    }
+
+    /** Makes a passive node leave the group to copy its damaged logs again, if it has any. */
+    public void repair() {
+        String damage = damage();
+        if (damage != null && role == Role.PASSIVE && faults.tryRepair(clock.nanoTime())) {
+            endForCopy("it repairs " + damage);
         }
     }
 
@@ -220,7 +307,7 @@ public final class Replicator implements Replication, AutoCloseable {
     }
 
     /** Sets the listener for {@link #damaged}, which must call {@link #failed} to stop a leader. */
-    public void onDamage(Consumer<DamagedRange> handler) {
+    public void onDamage(Runnable handler) {
         damageListener = handler;
     }
 
@@ -248,6 +335,19 @@ public final class Replicator implements Replication, AutoCloseable {
     @Override
     public Range checkpointed(LogId id) {
         return initial.range(Key.of(id));
+    }
+
+    @Override
+    public boolean isCopying() {
+        return copying;
+    }
+
+    @Override
+    public void incomplete(String why) {
+        incompleteLog = why;
+        if (role != Role.OPENING) {
+            endForCopy(why);
+        }
     }
 
     @Override
@@ -287,7 +387,8 @@ public final class Replicator implements Replication, AutoCloseable {
 
     @Override
     public void damaged(DamagedRange range) {
-        damageListener.accept(range);
+        faults.add(range);
+        damageListener.run();
     }
 
     @Override
@@ -440,6 +541,11 @@ public final class Replicator implements Replication, AutoCloseable {
         }
 
         @Override
+        public void behind(String why) {
+            endForCopy(why);
+        }
+
+        @Override
         public void ended(String why) {
             failed(why);
         }
@@ -506,7 +612,8 @@ public final class Replicator implements Replication, AutoCloseable {
     @Override
     public void close() throws IOException {
         end();
-        try (GroupLog _ = group) {
+        try (GroupLog _ = group;
+                ReplicaCopy _ = copy) {
             handOver();
         } finally {
             stopTasks();

@@ -5,6 +5,8 @@ package io.mortise.kernel.cluster.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.cluster.group.GroupLog.Position;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ import java.util.zip.CRC32C;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class GroupLogSuite {
+    /** The size up to which the logs under test must keep entries for other members. */
+    public static final long MAX_LOG_BYTES = 24 << 20;
+
     protected static final int SIZE = 3;
 
     private static final int SMALL_BYTES = 100;
@@ -164,6 +169,54 @@ public abstract class GroupLogSuite {
     }
 
     @Test
+    final void memberBehindThePurgedLogContinuesAfterACopy() {
+        commit(1, SMALL_BYTES);
+        awaitAgreement();
+        Node absent = follower();
+        absent.stop();
+        long needed = absent.position().index() + 1;
+        commit((int) (MAX_LOG_BYTES / GroupLog.MAX_ENTRY_BYTES) + 4, GroupLog.MAX_ENTRY_BYTES);
+        await(
+                "the others purge what the member lacks",
+                () -> {
+                    others(absent).forEach(Node::purge);
+                    return others(absent).stream()
+                            .allMatch(it -> it.status().firstIndex() > needed);
+                });
+
+        absent.start();
+        await("the member learns that it is behind", () -> requireNonNull(absent.session).behind);
+        absent.stop();
+        absent.copyFrom(leader().node);
+        absent.start();
+        absent.stop(); // Its log may still be empty.
+        absent.start();
+        List<Content> later = commit(2, SMALL_BYTES);
+        awaitAgreement();
+
+        assertThat(absent.contents()).containsSubsequence(later);
+        assertThat(absent.status().firstIndex()).isGreaterThan(needed);
+    }
+
+    @Test
+    final void copyKeepsALogThatHasItsPosition() {
+        commit(3, SMALL_BYTES);
+        awaitAgreement();
+        Node node = follower();
+        List<Applied> before = List.copyOf(node.applied);
+        long firstIndex = node.status().firstIndex();
+        node.stop();
+        node.applied.removeLast();
+        node.copied = node.position();
+
+        node.start();
+        await("the last entry is applied again", () -> node.applied.size() >= before.size());
+
+        assertThat(List.copyOf(node.applied).subList(0, before.size())).isEqualTo(before);
+        assertThat(node.status().firstIndex()).isEqualTo(firstIndex);
+    }
+
+    @Test
     final void transferMakesAnotherMemberTheLeader() {
         commit(1, SMALL_BYTES);
         awaitAgreement();
@@ -288,6 +341,7 @@ public abstract class GroupLogSuite {
         final AtomicInteger refusals = new AtomicInteger();
         volatile boolean refusing;
         @Nullable Session session;
+        @Nullable Position copied;
 
         Node(int id) {
             this.id = id;
@@ -296,6 +350,9 @@ public abstract class GroupLogSuite {
         void start() {
             try {
                 var started = new Session(this, newLog(id));
+                if (position().equals(copied)) {
+                    started.log.skipTo(position());
+                }
                 started.log.start(position(), started);
                 session = started;
             } catch (IOException e) {
@@ -315,6 +372,12 @@ public abstract class GroupLogSuite {
             }
         }
 
+        void copyFrom(Node source) {
+            applied.clear();
+            applied.addAll(source.applied);
+            copied = position();
+        }
+
         void reopenIfEnded() {
             if (session != null && session.ended) {
                 stop();
@@ -323,8 +386,12 @@ public abstract class GroupLogSuite {
         }
 
         void purge() {
-            if (session != null) {
-                session.log.purge(position());
+            try {
+                if (session != null) {
+                    session.log.purge(position());
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
 
@@ -348,6 +415,7 @@ public abstract class GroupLogSuite {
         volatile List<Content> appliedAtElection = List.of();
         volatile long term = -1;
         volatile boolean ended;
+        volatile boolean behind;
 
         Session(Node node, GroupLog log) {
             this.node = node;
@@ -372,6 +440,11 @@ public abstract class GroupLogSuite {
         @Override
         public void ended(String why) {
             ended = true;
+        }
+
+        @Override
+        public void behind(String why) {
+            behind = true;
         }
     }
 }

@@ -41,6 +41,7 @@ public final class SimulatedGroup {
         }
     }
 
+    private final long maxLogBytes;
     private final RandomGenerator random;
     private final List<Member> members = new ArrayList<>();
     private final List<Entry> entries = new ArrayList<>();
@@ -57,8 +58,13 @@ public final class SimulatedGroup {
 
     private boolean lossy;
 
-    /** Creates a group whose members have the node ids from 0 to {@code size - 1}. */
-    public SimulatedGroup(int size, RandomGenerator random) {
+    /**
+     * Creates a group whose members have the node ids from 0 to {@code size - 1}.
+     *
+     * @param maxLogBytes the size up to which a member keeps entries for the others
+     */
+    public SimulatedGroup(int size, long maxLogBytes, RandomGenerator random) {
+        this.maxLogBytes = maxLogBytes;
         this.random = random;
         for (int nodeId = 0; nodeId < size; nodeId++) {
             members.add(new Member(nodeId));
@@ -200,12 +206,21 @@ public final class SimulatedGroup {
         private long reportedTerm = -1;
 
         private boolean droppedProposal;
+        private boolean reportedBehind;
 
         /** The number of steps until the end of the leadership is reported; -1 after that. */
         private int noticeSteps = random.nextInt(MAX_NOTICE_STEPS);
 
         Session(Member member) {
             this.member = member;
+        }
+
+        @Override
+        public void skipTo(Position copied) {
+            if (copied.index() > member.commitIndex) {
+                member.commitIndex = copied.index();
+                member.firstIndex = copied.index() + 1;
+            }
         }
 
         @Override
@@ -246,7 +261,19 @@ public final class SimulatedGroup {
             if (member.isolated || member.commitIndex == commitIndex) {
                 return false;
             }
+            if (leader != null && leader.member.firstIndex > member.commitIndex + 1) {
+                return reportBehind();
+            }
             member.commitIndex = random.nextLong(member.commitIndex + 1, commitIndex + 1);
+            return true;
+        }
+
+        private boolean reportBehind() {
+            if (listener == null || reportedBehind) {
+                return false;
+            }
+            reportedBehind = true;
+            listener.behind("the leader has purged entry " + (member.commitIndex + 1));
             return true;
         }
 
@@ -286,12 +313,25 @@ public final class SimulatedGroup {
             for (Member other : members) {
                 limit = Math.min(limit, other.commitIndex);
             }
+            limit = Math.min(checkpoint.index(), Math.max(limit, lastIndexBeyondLimit()));
             if (limit >= member.firstIndex) {
                 member.firstIndex =
                         random.nextBoolean()
                                 ? limit + 1
                                 : random.nextLong(member.firstIndex, limit + 1);
             }
+        }
+
+        private long lastIndexBeyondLimit() {
+            long bytes = 0;
+            for (long index = member.commitIndex; index >= member.firstIndex; index--) {
+                byte[] data = entries.get((int) index).data();
+                bytes += data == null ? 0 : data.length;
+                if (bytes > maxLogBytes) {
+                    return index;
+                }
+            }
+            return -1;
         }
 
         @Override

@@ -6,7 +6,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 final class SimulatedGroupTest extends GroupLogSuite {
-    private final SimulatedGroup group = new SimulatedGroup(SIZE, new SplittableRandom(1));
+    private final SimulatedGroup group =
+            new SimulatedGroup(SIZE, MAX_LOG_BYTES, new SplittableRandom(1));
 
     SimulatedGroupTest() {
         group.setLossy(true);

@@ -53,6 +53,7 @@ final class TestCluster implements AutoCloseable {
                 null,
                 null,
                 null,
+                null,
                 Set.of("segment"),
                 List.of(endpoint),
                 Map.of("a", "b"),
@@ -64,7 +65,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Members open(int nodeId, Path directory, Supplier<NodeReport> report) throws IOException {
-        var config = new ClusterConfig(peers, null, 1_000);
+        var config = new ClusterConfig(peers, null, 1_000, 1 << 30, 1 << 20);
         var files = new DiskFileLayer(directory);
         Members members =
                 Members.open(

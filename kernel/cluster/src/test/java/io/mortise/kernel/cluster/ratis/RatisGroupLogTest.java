@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 /** Runs the contract's suite against three Ratis servers on loopback. */
 final class RatisGroupLogTest {
     private static final int ELECTION_TIMEOUT_MILLIS = 300;
+    private static final long MAX_LOG_BYTES = GroupLogSuite.MAX_LOG_BYTES;
 
     @Nested
     final class WithoutKey extends RatisSuite {
@@ -61,6 +62,7 @@ final class RatisGroupLogTest {
                                 0,
                                 null,
                                 ELECTION_TIMEOUT_MILLIS,
+                                MAX_LOG_BYTES,
                                 scheduler)) {
             log.start(GroupLog.Position.NONE, new IdleListener());
 
@@ -80,6 +82,9 @@ final class RatisGroupLogTest {
 
         @Override
         public void ended(String why) {}
+
+        @Override
+        public void behind(String why) {}
     }
 
     abstract static class RatisSuite extends GroupLogSuite {
@@ -105,7 +110,7 @@ final class RatisGroupLogTest {
         protected final GroupLog newLog(int nodeId) throws IOException {
             var files = new DiskFileLayer(root.resolve(Integer.toString(nodeId)));
             return new RatisGroupLog(
-                    files, members, nodeId, key, ELECTION_TIMEOUT_MILLIS, scheduler);
+                    files, members, nodeId, key, ELECTION_TIMEOUT_MILLIS, MAX_LOG_BYTES, scheduler);
         }
 
         @Override

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 final class CheckpointerTest {
     private final VolatileFileLayer files = new VolatileFileLayer();
     private final FakeClock clock = new FakeClock();
-    private final ReplicationOptions options = ReplicationOptions.of(1_000);
+    private final ReplicationOptions options = ReplicationOptions.of(1_000, 1 << 30, 1 << 20);
 
     @Test
     void checkpointThatWasReadSurvivesAPowerLoss() throws IOException {
@@ -45,6 +45,7 @@ final class CheckpointerTest {
                 options,
                 files,
                 new LocalMetadataLog(new VolatileFileLayer(), "metadata", 1_000),
+                new ReplicaFaults(),
                 clock,
                 new FakeScheduler(clock),
                 new SplittableRandom(1),
@@ -55,6 +56,9 @@ final class CheckpointerTest {
 
                     @Override
                     public void ended(String why) {}
+
+                    @Override
+                    public void copied() {}
                 });
     }
 }

@@ -141,8 +141,8 @@ public final class LogCompaction {
     /**
      * Runs a planned compaction.
      *
-     * @return false if the compaction must wait for the state file; see {@link
-     *     LogControl#snapshotUpTo}
+     * @return false if the compaction must wait for the state file (see {@link
+     *     LogControl#snapshotUpTo}) or for a copy of the log
      */
     public boolean run(CompactionPlan plan, long nowMillis) {
         CompactionSettings settings = log.info().settings().compact();
@@ -151,7 +151,7 @@ public final class LogCompaction {
             return true;
         }
         CompactionPlan known = plan.upTo(control.snapshotUpTo(plan.end()));
-        if (known == null) {
+        if (known == null || !trimming.rewrites().tryBegin()) {
             return false;
         }
         try {
@@ -166,6 +166,8 @@ public final class LogCompaction {
                             TimeUnit.MILLISECONDS.toNanos(graceMillis));
         } catch (IOException | RuntimeException e) {
             onFailure(storage, e);
+        } finally {
+            trimming.rewrites().end();
         }
         return true;
     }

@@ -29,6 +29,12 @@ public interface Replication {
     /** Returns the range of a log in the checkpoint from which this node applies entries. */
     Range checkpointed(LogId id);
 
+    /** Returns true if this node copies its logs from another one, which keeps them closed. */
+    boolean isCopying();
+
+    /** Reports a log that lacks committed records, and stays closed until they are copied. */
+    void incomplete(String why);
+
     /** Called when a log has sequenced batches that are waiting to be proposed. */
     void batchesSequenced();
 

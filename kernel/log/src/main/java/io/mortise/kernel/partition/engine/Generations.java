@@ -168,6 +168,27 @@ public final class Generations {
         }
     }
 
+    /**
+     * Deletes all logs of a closed partition, and opens an empty one in the topic's current
+     * generation. If this is interrupted, the partition is invalid until it is repeated.
+     */
+    public GenerationChain recreate(PartitionSettings settings, int epoch, long startOffset)
+            throws IOException {
+        var only = new Generation(settings.generation(), settings.engine(), startOffset);
+        List<Generation> old = list().all();
+        old.add(only);
+        for (Generation one : old) {
+            HostedEngine hosted = engine(one.engine());
+            hosted.engine().deleteLog(name(hosted, one));
+        }
+        if (only.number() == PartitionSettings.first(log.topic(), id.partition()).number()) {
+            list = GenerationList.of(only);
+        } else {
+            save(GenerationList.of(only));
+        }
+        return open(settings, epoch);
+    }
+
     private void openOlder(PartitionSettings settings, int epoch, List<Link> links)
             throws IOException {
         GenerationList known = list();

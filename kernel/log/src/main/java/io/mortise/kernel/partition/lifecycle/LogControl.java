@@ -19,6 +19,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogStorage;
 
@@ -69,6 +70,7 @@ public final class LogControl {
     private final int baseEpoch;
 
     private final StateFile stateFile;
+    private final RebuildMarker rebuildMarker;
     private final Generations generations;
     private final EngineChange change;
 
@@ -98,6 +100,7 @@ public final class LogControl {
         this.id = log.info().logId();
         this.baseEpoch = log.leaderEpoch();
         this.stateFile = new StateFile(context.files(), id);
+        this.rebuildMarker = new RebuildMarker(context.files(), id);
         this.generations = new Generations(log.info(), context, engines);
         this.change = new EngineChange(log, context, this);
     }
@@ -146,6 +149,12 @@ public final class LogControl {
                 applySettings();
                 return;
             }
+            Replication replication = context.replication();
+            if (replication != null && replication.isCopying()) {
+                log.awaitOpening(
+                        new Refusal(Reason.NOT_READY, log.info().label() + " is being copied"));
+                return;
+            }
             log.info().configure(PartitionSettings.of(log.info().topic()));
             generations.find(log.info().settings());
             opening = true;
@@ -182,8 +191,35 @@ public final class LogControl {
                 applySettings();
             }
         } catch (IOException | RuntimeException e) {
-            openLater(epoch, e);
+            Replication replication = context.replication();
+            if (replication != null && e instanceof IncompleteReplica) {
+                awaitCopy(replication, String.valueOf(e.getMessage()));
+            } else if (replication != null && e.getCause() instanceof CorruptLogException) {
+                awaitCopy(replication, "is damaged: " + e.getCause().getMessage());
+            } else {
+                openLater(epoch, e);
+            }
         }
+    }
+
+    /** A replica lacks records that the cluster has committed. */
+    private static final class IncompleteReplica extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        IncompleteReplica(String message) {
+            super(message);
+        }
+    }
+
+    private void awaitCopy(Replication replication, String problem) {
+        log.withoutStorage(new Refusal(Reason.CORRUPT, log.info().label() + " " + problem));
+        replication.incomplete(log + " " + problem);
+    }
+
+    /** Opens the log of a node that {@linkplain Replication#isCopying is copying}. */
+    public CopyWriter openForCopy() throws IOException {
+        return callExclusively(
+                _ -> new CopyWriter(log.info(), context, generations, baseEpoch, listener));
     }
 
     /** Makes a replicated log the leader, if it is open and this node leads the cluster. */
@@ -241,6 +277,9 @@ public final class LogControl {
     }
 
     private void openNow(int epoch) throws IOException {
+        if (context.isReplicated() && rebuildMarker.exists()) {
+            throw new IncompleteReplica("has been copied only in part");
+        }
         PartitionSettings settings = PartitionSettings.of(log.info().topic());
         GenerationChain opened = generations.open(settings, epoch);
         try {
@@ -261,7 +300,7 @@ public final class LogControl {
                 int least = Math.max(epoch, state.epochs().latest() + 1);
                 log.lead(writer, opened, state, context.epochs().reserveAtLeast(least), moves);
             } else {
-                long start = checkpointedStart(replication, opened);
+                long start = replication.checkpointed(id).start();
                 log.follow(writer, opened, state, start, moves);
             }
             log.replayed(replay.bytes());
@@ -272,24 +311,13 @@ public final class LogControl {
         }
     }
 
-    /** Returns the checkpoint's start offset, after checking that the log reaches its end. */
-    private long checkpointedStart(Replication replication, GenerationChain opened) {
-        Replication.Range checkpointed = replication.checkpointed(id);
-        if (opened.endOffset() < checkpointed.end()) {
-            throw new RefusedException(
-                    Reason.CORRUPT,
-                    "its log ends at offset %d, but the cluster has committed it up to offset %d, and copying a replica from another node is not supported yet"
-                            .formatted(opened.endOffset(), checkpointed.end()));
-        }
-        return checkpointed.start();
-    }
-
     private PartitionState state(LogReplay replay, GenerationChain opened) throws IOException {
         if (context.isReplicated() && Generations.isNonPersistent(opened.active().engine())) {
             // The state file may have open transactions whose markers were lost with the records.
             stateFile.delete();
         }
         PartitionState saved = stateFile.read();
+        requireCommittedRecords(opened, saved);
         boolean ofLostBatches = saved != null && saved.offset() > opened.endOffset();
         PartitionState state = replay.state(saved);
         if (ofLostBatches) {
@@ -297,6 +325,22 @@ public final class LogControl {
             stateFile.write(state.encode());
         }
         return state;
+    }
+
+    /** Checks that a replica reaches the offsets that it had forced before. */
+    private void requireCommittedRecords(GenerationChain opened, @Nullable PartitionState saved)
+            throws IncompleteReplica {
+        Replication replication = context.replication();
+        if (replication == null) {
+            return;
+        }
+        long forced =
+                Math.max(replication.checkpointed(id).end(), saved == null ? 0 : saved.offset());
+        if (opened.endOffset() < forced) {
+            throw new IncompleteReplica(
+                    "ends at offset %d, but the cluster has committed it up to offset %d"
+                            .formatted(opened.endOffset(), forced));
+        }
     }
 
     /** Truncates the log after a failure, so that batches whose write failed do not reappear. */
@@ -491,6 +535,7 @@ public final class LogControl {
         try {
             generations.delete();
             stateFile.delete();
+            rebuildMarker.delete();
             listener.deleted();
             context.damage().forget(id);
             new PlaceFile(context.files(), id).delete();
@@ -546,6 +591,11 @@ public final class LogControl {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the contents of the state file, or null if there is none. */
+    public @Nullable PartitionState savedState() throws IOException {
+        return callExclusively(_ -> stateFile.read());
     }
 
     /**

@@ -43,6 +43,7 @@ public final class LogTrimming {
     private final LogStateMachine log;
     private final LogControl control;
     private final RetentionHolds holds;
+    private final RewriteGate rewrites;
     private final LogId id;
     private final PartitionContext context;
     private final OverdueRecords overdue = new OverdueRecords();
@@ -62,11 +63,16 @@ public final class LogTrimming {
         this.control = control;
         this.context = context;
         this.holds = new RetentionHolds(partition, context, this::deleteExpired);
+        this.rewrites = new RewriteGate(context.clock());
         this.id = log.info().logId();
     }
 
     public RetentionHolds holds() {
         return holds;
+    }
+
+    public RewriteGate rewrites() {
+        return rewrites;
     }
 
     /**
@@ -180,7 +186,7 @@ public final class LogTrimming {
             return;
         }
         // The state file must cover the range, or a restart could lose the start of an epoch.
-        if (control.snapshotUpTo(range.end()) < range.end()) {
+        if (control.snapshotUpTo(range.end()) < range.end() || !rewrites.tryBegin()) {
             applyThinning(range, needed);
             return;
         }
@@ -195,6 +201,8 @@ public final class LogTrimming {
                         range.end(),
                         e);
             }
+        } finally {
+            rewrites.end();
         }
     }
 

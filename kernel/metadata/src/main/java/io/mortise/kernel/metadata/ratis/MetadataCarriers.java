@@ -73,7 +73,7 @@ public final class MetadataCarriers {
     }
 
     /** Returns the metadata log on this node's disk, not yet started. */
-    public static MetadataLog local(DiskFileLayer data) {
+    public static LocalMetadataLog local(DiskFileLayer data) {
         return new LocalMetadataLog(data, LOCAL, SNAPSHOT_BYTES);
     }
 

@@ -1,63 +1,112 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three nodes beside three nodes of Apache Kafka with flush.messages=1, on loopback without TLS; sourced by bench/run.
-# Both clusters run throughout, and the one that is not measured is idle. Nothing is pinned. Sizes: bench/README.md.
-declare -A cluster_pids cluster_servers
+# Three nodes on loopback with mutual TLS between them, beside three nodes of Apache Kafka with flush.messages=1; sourced by bench/run.
+# Nothing is pinned. Sizes: bench/README.md.
+declare -A cluster_pids node_pids
+declare -A cluster_servers=([mortise]=127.0.0.1:18000,127.0.0.1:18100,127.0.0.1:18200 [kafka]=127.0.0.1:18400,127.0.0.1:18410,127.0.0.1:18420)
+declare -A port_offsets=([kafka]=0 [mqtt]=5 [admin]=10 [amqp]=15 [amqp-management]=20 [amqp-prometheus]=25 [rocketmq-grpc]=30 [rocketmq]=35)
+rocketmq_libs=$root/bench/target/peers/rocketmq
+node_heap=-Xmx1g
+
+node_port() { echo $((18000 + 100 * $1 + port_offsets[$2])); } # NODE LISTENER
+on_node() { "$home/bin/mortise" "${@:2}" --data "$work/cluster/mortise$1/data"; } # NODE COMMAND...
+kafka_topics() { bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.TopicCommand --bootstrap-server "${cluster_servers[$1]}" "${@:2}"; }
+
+started() { # SIDE NODE PID
+    pids+=("$3")
+    node_pids[$1$2]=$3
+    cluster_pids[$1]=${node_pids[${1}0]:-},${node_pids[${1}1]:-},${node_pids[${1}2]:-}
+}
+
+start_mortise_node() { # NODE
+    local folder=$work/cluster/mortise$1
+    MORTISE_JAVA_OPTS="$node_heap ${MORTISE_JAVA_OPTS:-}" \
+        "$home/bin/mortise" start --conf "$folder/conf" --data "$folder/data" >> "$work/cluster/mortise$1.log" 2>&1 &
+    started mortise "$1" $!
+}
+
+start_kafka_node() { # NODE
+    bash bench/peers/kafka.sh restart "$kafka_libs" "$work/cluster/kafka$1"
+    started kafka "$1" "$(< "$work/cluster/kafka$1/pid")"
+}
 
 start_mortise_cluster() {
-    local id listener port folder
+    local id listener folder
+    mkdir -p "$work/cluster"
+    "$home/bin/mortise" cluster key "$work/cluster/cluster.key" > /dev/null
     for id in 0 1 2; do
-        folder=$work/cluster/mortise$id port=$((18000 + 100 * id))
-        mkdir -p "$folder/conf"
+        folder=$work/cluster/mortise$id
+        mkdir -p "$folder/conf" "$folder/data"
+        cp "$home/conf/logging.properties" "$folder/conf/"
+        ln -s "$work/cache" "$folder/data/cache"
         {
             echo "nodeId: $id"
-            echo "cluster: {peers: [0@127.0.0.1:18090, 1@127.0.0.1:18190, 2@127.0.0.1:18290]}"
+            echo "cluster: {peers: [0@127.0.0.1:18090, 1@127.0.0.1:18190, 2@127.0.0.1:18290], key: '$work/cluster/cluster.key'}"
             echo "listeners:"
-            for listener in kafka mqtt admin amqp amqp-management amqp-prometheus rocketmq-grpc rocketmq; do
-                echo "  $listener: {port: $port}"
-                port=$((port + 5))
-            done
+            for listener in "${!port_offsets[@]}"; do echo "  $listener: {port: $(node_port $id "$listener")}"; done
         } > "$folder/conf/mortise.yaml"
-        MORTISE_AOT=off MORTISE_JAVA_OPTS="-Xms1g -Xmx1g ${MORTISE_JAVA_OPTS:-}" \
-            "$home/bin/mortise" start --conf "$folder/conf" --data "$folder/data" >> "$work/cluster/mortise.log" 2>&1 &
-        pids+=("$!")
-        cluster_pids[mortise]+=${cluster_pids[mortise]:+,}$!
+        start_mortise_node $id
     done
-    await_line "$work/cluster/mortise.log" 'and ready after'
-    cluster_servers[mortise]=127.0.0.1:18000,127.0.0.1:18100,127.0.0.1:18200
+    leader_of mortise > /dev/null
 }
 
 start_kafka_cluster() {
-    local id starting=() voters=1@127.0.0.1:18411,2@127.0.0.1:18421,3@127.0.0.1:18431
-    for id in 1 2 3; do
-        KAFKA_EXTRA_CONFIG=$(printf '%s\n' "node.id=$id" "controller.quorum.voters=$voters") \
+    local id starting=() store=$work/cluster/kafka.p12
+    bash bench/peers/kafka.sh fetch "$kafka_libs"
+    mkdir -p "$work/cluster"
+    "$JAVA_HOME/bin/keytool" -genkeypair -keyalg EC -dname CN=kafka -keystore "$store" -storepass benchmark 2> /dev/null
+    for id in 0 1 2; do
+        KAFKA_EXTRA_CONFIG="node.id=$id
+controller.quorum.voters=0@127.0.0.1:18401,1@127.0.0.1:18411,2@127.0.0.1:18421
+listeners=PLAINTEXT://127.0.0.1:184${id}0,CONTROLLER://127.0.0.1:184${id}1,SSL://127.0.0.1:184${id}2
+advertised.listeners=PLAINTEXT://127.0.0.1:184${id}0,SSL://127.0.0.1:184${id}2
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL,SSL:SSL
+inter.broker.listener.name=SSL
+ssl.client.auth=required
+ssl.endpoint.identification.algorithm=
+$(printf 'ssl.%s.location=%s\nssl.%s.password=benchmark\n' keystore "$store" keystore truststore "$store" truststore)" \
             bash bench/peers/kafka.sh start "$kafka_libs" "$work/cluster/kafka$id" "184${id}0" &
         starting+=("$!")
     done
     wait "${starting[@]}"
-    for id in 1 2 3; do
-        pids+=("$(< "$work/cluster/kafka$id/pid")")
-        cluster_pids[kafka]+=${cluster_pids[kafka]:+,}${pids[-1]}
+    for id in 0 1 2; do started kafka $id "$(< "$work/cluster/kafka$id/pid")"; done
+}
+
+stop_cluster() { # SIDE
+    local id
+    for id in 0 1 2; do kill_pid "${node_pids[$1$id]}"; done
+    rm -rf "$work/cluster/$1"[0-9] "$work/cluster/cluster.key"
+}
+
+create_replicated_topic() { # SIDE NAME PARTITIONS
+    kafka_topics "$1" --create --topic "$2" --partitions "$3" --replication-factor 3 --config min.insync.replicas=2 \
+        --config flush.messages=1 --config retention.bytes=268435456 --config segment.bytes=134217728 >&2
+}
+
+# Waits until all three nodes are in sync, and prints the node that leads the topic "failover", or in Mortise all topics.
+leader_of() { # SIDE
+    local status
+    for _ in $(seq 240); do
+        if [ "$1" = kafka ]; then
+            kafka_topics kafka --describe --topic failover | sed -nE 's/.*Leader: ([0-9]).*Isr: [0-9],[0-9],[0-9].*/\1/p' | grep . && return
+        else
+            status=$(on_node 0 cluster status 2> /dev/null) || true
+            [ "$(grep -c ' yes ' <<< "$status")" != 3 ] || ! awk '$3 == "active" {print $1}' <<< "$status" | grep . || return 0
+        fi
+        sleep 0.5
     done
-    cluster_servers[kafka]=127.0.0.1:18410,127.0.0.1:18420,127.0.0.1:18430
+    echo "The nodes of $1 are not in sync; see $work/cluster" >&2
+    exit 1
 }
 
-window() { # SIDE SIZE WINDOW LINGER_MS WARMUP_SECONDS
-    "$JAVA" -XX:+UseSerialGC -Xms512m -Xmx512m "${jvm_flags[@]}" -cp "$class_path" io.mortise.bench.KafkaWindow --topic=bench \
-        "--bootstrap=${cluster_servers[$1]}" "--pids=${cluster_pids[$1]}" "--size=$2" "--window=$3" "--linger=$4" "--warmup=$5" "--seconds=${SECONDS_EACH:-6}"
-}
-
-cluster() {
+cluster_throughput() {
     local side load i line
-    bash bench/peers/kafka.sh fetch "$kafka_libs"
-    rm -rf "$work/cluster"
+    node_heap="-Xms1g -Xmx1g"
     start_mortise_cluster
     start_kafka_cluster
     for side in mortise kafka; do
-        bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.TopicCommand --bootstrap-server "${cluster_servers[$side]}" --create \
-            --topic bench --partitions 4 --replication-factor 3 --config min.insync.replicas=2 --config flush.messages=1 \
-            --config retention.bytes=268435456 --config segment.bytes=134217728 >&2
+        create_replicated_topic $side bench 4
         window "$side" 100 64 0 "${FIRST_WARMUP:-60}" >&2
     done
     printf '%-22s %-8s %9s %8s %8s %8s %7s\n' 'bytes x in flight' side records/s p50_ms p99_ms cpu_us ratio
@@ -76,7 +125,165 @@ cluster() {
                 "$(of "$line" p99_ms)" "$(of "$line" cpu_us)" "$(ratio "$(of "$line" rate)" "$(of "$work/cluster/kafka $load" rate)")"
         done
     done
-    echo "Mortise's elections: $(grep -c 'is elected in term' "$work/cluster/mortise.log")"
-    cleanup
-    rm -rf "$work"/cluster/{mortise,kafka}[0-9]
+    echo "Mortise's elections: $(elections)"
+    stop_cluster mortise
+    stop_cluster kafka
+}
+
+elections() { cat "$work"/cluster/mortise?.log | grep -c 'is elected in term'; }
+
+# Failovers.
+
+failover_load() {
+    local jars
+    jars=$(tr : '\n' <<< "$class_path" | grep -E '/(kafka-clients|amqp-client)-' | paste -sd:)
+    "$JAVA" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx256m "${jvm_flags[@]}" "-Drocketmq.log.root=$work/cluster" \
+        -cp "$jars:$rocketmq_libs/*" bench/suites/FailoverLoad.java "$@" 2>> "$work/cluster/load.log"
+}
+
+clients_of() { # NODE...: the arguments of FailoverLoad for Mortise's nodes
+    local protocol id
+    for protocol in kafka mqtt amqp rocketmq; do
+        echo "$protocol=$(for id in "$@"; do node_port "$id" $protocol; done | paste -sd,)"
+    done
+}
+
+# Signals a node ROUNDS times and starts it again, and prints the median and the longest pause of each client.
+signal_rounds() { # TITLE SIDE SIGNAL ROUNDS NODE-OR-"leader" CLIENT...
+    local title=$1 side=$2 signal=$3 rounds=$4 victim=$5 id line client results=$work/cluster/pauses
+    shift 5
+    rm -f "$results"
+    coproc clients { failover_load "$@"; }
+    local from=${clients[0]} to=${clients[1]}
+    read -r line <&"$from"
+    for _ in $(seq "$rounds"); do
+        id=$(leader_of "$side")
+        [ "$victim" = leader ] || id=$victim
+        sleep "${SETTLE:-3}"
+        echo "$signal ${node_pids[$side$id]}" >&"$to"
+        read -r line <&"$from"
+        echo "$title, node $id: $line" >&2
+        echo "$line" >> "$results"
+        "start_${side}_node" "$id"
+    done
+    exec {to}>&-
+    wait "$clients_PID" || true
+    for client in "${@%%=*}"; do
+        printf '%-44s %-9s %6s %9s %9s\n' "$title" "$client" "$rounds" "$(of "$results" "$client")" \
+            "$(grep -oE "\b$client=[0-9]+" "$results" | cut -d= -f2 | sort -n | tail -n 1)"
+    done
+}
+
+failover_heading() { printf '%-44s %-9s %6s %9s %9s\n' event client rounds median_ms worst_ms; }
+
+# shellcheck disable=SC2046 # one argument for each client
+cluster_failover() {
+    local rounds=${ROUNDS:-10} active
+    bash bench/peers/rocketmq.sh fetch "$rocketmq_libs"
+    start_mortise_cluster
+    create_replicated_topic mortise failover 1
+    failover_heading
+    signal_rounds "kill -9 of the active node" mortise KILL "$rounds" leader $(clients_of 0 1 2)
+    signal_rounds "clean stop of the active node" mortise TERM $(((rounds + 1) / 2)) leader $(clients_of 0 1 2)
+    active=$(leader_of mortise)
+    signal_rounds "kill -9 of a passive node" mortise KILL $(((rounds + 1) / 2)) $(((active + 2) % 3)) $(clients_of $(((active + 1) % 3)) "$active")
+    stop_cluster mortise
+    [ -z "${WITHOUT_KAFKA:-}" ] || return 0
+    start_kafka_cluster
+    create_replicated_topic kafka failover 1
+    signal_rounds "Apache Kafka: kill -9 of the leader" kafka KILL $(((rounds + 1) / 2)) leader kafka=18400,18410,18420
+    stop_cluster kafka
+}
+
+# shellcheck disable=SC2046 # one argument for each client
+cluster_large_failover() {
+    local partitions=${PARTITIONS:-1000} sessions=${SESSIONS:-100000}
+    bash bench/peers/rocketmq.sh fetch "$rocketmq_libs"
+    start_mortise_cluster
+    create_replicated_topic mortise failover 1
+    create_replicated_topic mortise wide "$partitions"
+    bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.ProducerPerformance --topic wide --num-records $((200 * partitions)) \
+        --record-size 100 --throughput -1 --command-property "bootstrap.servers=${cluster_servers[mortise]}" \
+        partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner >&2
+    failover_load sessions "$sessions" "$(node_port "$(leader_of mortise)" mqtt)"
+    failover_heading
+    signal_rounds "kill -9, $partitions partitions, $sessions sessions" mortise KILL "${ROUNDS:-5}" leader $(clients_of 0 1 2)
+    stop_cluster mortise
+}
+
+# An idle cluster, and MQTT and AMQP beside a single node.
+
+cluster_idle() {
+    local id active seconds=${SECONDS_EACH:-60} before=()
+    node_heap=
+    start_mortise_cluster
+    active=$(leader_of mortise)
+    sleep "${WARMUP:-60}"
+    for id in 0 1 2; do before+=("$(cpu_ms "${node_pids[mortise$id]}")"); done
+    sleep "$seconds"
+    printf '%-8s %8s %14s\n' node RSS_MiB '% of a core'
+    for id in 0 1 2; do
+        printf '%-8s %8s %14s\n' "$([ $id = "$active" ] && echo active || echo passive)" "$(rss_mib "${node_pids[mortise$id]}")" \
+            "$(ratio $(($(cpu_ms "${node_pids[mortise$id]}") - before[id])) $((10 * seconds)))"
+    done
+    stop_cluster mortise
+}
+
+protocol_rate() { # PROTOCOL PORT PID SECONDS: prints messages per second
+    if [ "$1" = mqtt ]; then
+        value "$("$JAVA" -XX:+UseSerialGC -Xmx512m "${jvm_flags[@]}" -cp "$class_path" io.mortise.bench.MqttFlow "--port=$2" "--pid=$3" \
+            --prefix=devices --qos=1 "--warmup=${WARMUP:-4}" "--seconds=$4" | grep RESULT)" rate
+    else
+        bash bench/peers/rabbitmq.sh tool "$root/bench/target/peers/perf-test" -h "amqp://localhost:$2" -x 1 -y 1 -s 100 -z $((${WARMUP:-4} + $4)) \
+            -u work -ad false -mf compact -f persistent -c 1000 -q 1000 2> /dev/null |
+            grep -E '^[0-9.]+s ' | tail -n "$4" | awk '{rate += $4} END {printf "%.0f", rate / NR}'
+    fi
+}
+
+cluster_protocols() {
+    local protocol side i active port
+    bash bench/peers/rabbitmq.sh fetch "$root/bench/target/peers/perf-test"
+    start_mortise ""
+    start_mortise_cluster
+    active=$(leader_of mortise)
+    printf '%-10s %-14s %11s %7s\n' protocol entry messages/s ratio
+    for protocol in mqtt amqp; do
+        for i in $(seq 0 "$runs"); do
+            for side in single active passive; do
+                case $side in
+                    single) port=${protocol}_port port=${!port} ;;
+                    active) port=$(node_port "$active" $protocol) ;;
+                    passive) port=$(node_port $(((active + 1) % 3)) $protocol) ;;
+                esac
+                if [ "$i" = 0 ]; then
+                    protocol_rate $protocol "$port" "$pid" "${FIRST_WARMUP:-15}" > /dev/null
+                else
+                    echo "rate=$(protocol_rate $protocol "$port" "$pid" "${SECONDS_EACH:-6}")" | tee -a "$work/cluster/$protocol-$side" >&2
+                fi
+            done
+        done
+        for side in single active passive; do
+            printf '%-10s %-14s %11s %7s\n' $protocol "$side node" "$(of "$work/cluster/$protocol-$side" rate)" \
+                "$(ratio "$(of "$work/cluster/$protocol-$side" rate)" "$(of "$work/cluster/$protocol-single" rate)")"
+        done
+    done
+    stop_cluster mortise
+}
+
+# Counts the elections while a producer saturates the cluster.
+cluster_saturated() {
+    node_heap="-Xms1g -Xmx1g"
+    start_mortise_cluster
+    create_replicated_topic mortise bench 4
+    SECONDS_EACH=${SECONDS_EACH:-600} window mortise 1024 10000 5 0
+    echo "Elections after the first: $(($(elections) - 1))"
+    stop_cluster mortise
+}
+
+cluster() {
+    local part=${1:-throughput}
+    declare -F "cluster_${part/-/_}" > /dev/null || { echo "bench/run cluster: unknown part '$part'" >&2; exit 2; }
+    bash bench/peers/kafka.sh fetch "$kafka_libs"
+    rm -rf "$work/cluster"
+    "cluster_${part/-/_}"
 }

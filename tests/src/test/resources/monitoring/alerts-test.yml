@@ -120,3 +120,39 @@ tests:
             exp_annotations:
               summary: Group billing of sick is 7k records behind and is not catching up
               description: The group's consumers are missing, stuck or too slow. Delete the group if it is no longer used.
+  # A node of a cluster raises each of these alarms for three minutes, one after the other.
+  - interval: 1m
+    input_series:
+      - {series: 'mortise_broker_alarms{job="mortise", instance="node1", alarm="no-leader"}', values: 0+0x1 1+0x2 0+0x20}
+      - {series: 'mortise_broker_alarms{job="mortise", instance="node1", alarm="member-down"}', values: 0+0x5 1+0x2 0+0x20}
+      - {series: 'mortise_broker_alarms{job="mortise", instance="node1", alarm="replica-behind"}', values: 0+0x9 1+0x2 0+0x20}
+      - {series: 'mortise_broker_alarms{job="mortise", instance="node1", alarm="clock-skew"}', values: 0+0x13 1+0x2 0+0x20}
+    alert_rule_test:
+      - alertname: MortiseAlarm
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: mortise, instance: node1, alarm: no-leader}
+            exp_annotations:
+              summary: node1 has raised the alarm no-leader
+              description: Run mortise status to see the cause and what to do.
+      - alertname: MortiseAlarm
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: mortise, instance: node1, alarm: member-down}
+            exp_annotations:
+              summary: node1 has raised the alarm member-down
+              description: Run mortise status to see the cause and what to do.
+      - alertname: MortiseAlarm
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: mortise, instance: node1, alarm: replica-behind}
+            exp_annotations:
+              summary: node1 has raised the alarm replica-behind
+              description: Run mortise status to see the cause and what to do.
+      - alertname: MortiseAlarm
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: mortise, instance: node1, alarm: clock-skew}
+            exp_annotations:
+              summary: node1 has raised the alarm clock-skew
+              description: Run mortise status to see the cause and what to do.

@@ -3,6 +3,7 @@
 package io.mortise.spi.admin;
 
 import io.mortise.spi.TenantId;
+import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,23 @@ public interface Administration {
      * Caller#OWNER}. The comparison takes constant time.
      */
     boolean authorized(byte[] token);
+
+    /**
+     * Like {@link #authorized(byte[])}, but also accepts the admin token of the node that
+     * {@linkplain PassiveAdminContext#relay relays} the connection. Call it on the connection's
+     * event loop.
+     */
+    default boolean authorized(byte[] token, Connection connection) {
+        return authorized(token);
+    }
+
+    /**
+     * Returns this node's role in its cluster: {@code opening}, {@code copying}, {@code passive} or
+     * {@code active}. Returns null on a single node.
+     */
+    default @Nullable String role() {
+        return null;
+    }
 
     /**
      * Handles {@code POST /api/v1/login}, the only request that has no authenticated caller. The

@@ -5,7 +5,7 @@
  * of resources.
  */
 @NullMarked
-@Version("0.1.3")
+@Version("0.1.4")
 @Export
 package io.mortise.spi.admin;
 

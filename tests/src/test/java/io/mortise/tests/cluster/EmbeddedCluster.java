@@ -68,7 +68,10 @@ final class EmbeddedCluster implements AutoCloseable {
     private final List<Integer> kafkaPorts = NODES.stream().map(_ -> FreePorts.next()).toList();
     private final Map<Integer, EmbeddedBroker> running = new TreeMap<>();
 
-    /** Prepares the nodes, with further sections of mortise.yaml. */
+    /**
+     * Prepares the nodes, with further sections of mortise.yaml, where {@code $NODE} is the node
+     * id.
+     */
     EmbeddedCluster(Path folder, String config) {
         this(folder, config, (_, _) -> {});
     }
@@ -118,7 +121,9 @@ final class EmbeddedCluster implements AutoCloseable {
                 "nodeId: %d\ncluster: {peers: [%s], electionTimeoutMillis: 2000%s}\n"
                         .formatted(id, peers, settings);
         EmbeddedBroker.Builder builder =
-                builder(data(id)).port("kafka", kafkaPorts.get(id)).config(section + config);
+                builder(data(id))
+                        .port("kafka", kafkaPorts.get(id))
+                        .config(section + config.replace("$NODE", String.valueOf(id)));
         customizer.accept(id, builder);
         EmbeddedBroker started = builder.start();
         running.put(id, started);

@@ -26,6 +26,11 @@ class NodesPageTest {
             int active = cluster.awaitInSync();
             int killed = (active + 1) % 3;
             BrokerProcess survivor = cluster.node((active + 2) % 3);
+            cluster.await("a ready passive node", survivor::ready);
+            try (var browser = new Browser(survivor)) {
+                browser.step("logInByLink", Browser.token(survivor.command("console")));
+                browser.step("aClusterInSync", active);
+            }
             try (var browser = new Browser(cluster.node(active))) {
                 browser.step("logInByLink", Browser.token(cluster.node(active).command("console")));
                 browser.step("aClusterInSync", active);

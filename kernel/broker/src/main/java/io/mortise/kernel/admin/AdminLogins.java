@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.audit.AuditLog;
 import io.mortise.kernel.config.Role;
+import io.mortise.kernel.listener.RelayIntake;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.LoginSessions;
 import io.mortise.kernel.security.LoginSessions.Session;
@@ -18,6 +19,7 @@ import io.mortise.spi.Remedy;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.admin.Administration.Request;
 import io.mortise.spi.admin.Administration.Response;
+import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +86,25 @@ public final class AdminLogins {
 
     boolean isAdminToken(byte[] shown) {
         return MessageDigest.isEqual(adminToken, shown);
+    }
+
+    /** Returns true if a token is the admin token of the node that relays the connection. */
+    static boolean isRelayingNodesToken(byte[] shown, Connection connection) {
+        byte[] expected = RelayIntake.adminTokenDigest(connection.channel());
+        return expected.length > 0 && MessageDigest.isEqual(expected, digest(shown));
+    }
+
+    /** Returns the value by which the active node recognizes this node's admin token. */
+    public byte[] adminTokenDigest() {
+        return digest(adminToken);
+    }
+
+    private static byte[] digest(byte[] token) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(token);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 
     @Nullable Caller session(byte[] token, String host) {
@@ -195,7 +217,20 @@ public final class AdminLogins {
                     "the console needs the plugins admin-http and admin-console to run: see"
                             + " mortise plugin list");
         }
-        Token token = sessions.oneTimeToken();
+        return linkJson(url, sessions.oneTimeToken());
+    }
+
+    /** Makes a login link that the active node has created lead to this node's console, if any. */
+    Response withOwnUrl(Response link) {
+        String url = consoleUrl.get();
+        String secret = AdminJson.member(link.body(), "token");
+        String expires = AdminJson.member(link.body(), "expires");
+        return url == null || secret == null || expires == null
+                ? link
+                : AdminJson.ok(linkJson(url, new Token(secret, Long.parseLong(expires))));
+    }
+
+    private static Object linkJson(String url, Token token) {
         return Map.of(
                 "token", token.secret(), "url", link(url, token), "expires", token.expiresMillis());
     }

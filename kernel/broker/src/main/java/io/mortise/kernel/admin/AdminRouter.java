@@ -10,6 +10,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -68,6 +69,7 @@ public final class AdminRouter implements Administration {
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicInteger takingTurns = new AtomicInteger();
     private final WorkingMemory memory = new WorkingMemory();
+    private volatile @Nullable String role;
 
     /**
      * Creates a router with the routes for health, logins, the audit log and the OpenAPI document.
@@ -318,6 +320,21 @@ public final class AdminRouter implements Administration {
     @Override
     public boolean authorized(byte[] shown) {
         return logins.isAdminToken(shown);
+    }
+
+    @Override
+    public boolean authorized(byte[] shown, Connection connection) {
+        return authorized(shown) || AdminLogins.isRelayingNodesToken(shown, connection);
+    }
+
+    /** Makes {@link #role} report that this is the active node of a cluster. */
+    public void markActiveMember() {
+        role = "active";
+    }
+
+    @Override
+    public @Nullable String role() {
+        return role;
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.mortise.spi.broker.Broker.Node;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -30,11 +31,14 @@ public final class PassiveAdministration {
     private final ClusterNode member;
     private final Metadata metadata;
     private final Listeners listeners;
+    private final AdminLogins logins;
+    private final BooleanSupplier relaying;
     private final Supplier<Health> ownHealth;
 
     /**
      * Creates the administration.
      *
+     * @param relaying returns true once this node has opened the listeners that it relays
      * @param ownHealth supplies this node's alarms
      */
     public PassiveAdministration(
@@ -43,12 +47,16 @@ public final class PassiveAdministration {
             ClusterNode member,
             Metadata metadata,
             Listeners listeners,
+            AdminLogins logins,
+            BooleanSupplier relaying,
             Supplier<Health> ownHealth) {
         this.nodeId = nodeId;
         this.version = version;
         this.member = member;
         this.metadata = metadata;
         this.listeners = listeners;
+        this.logins = logins;
+        this.relaying = relaying;
         this.ownHealth = ownHealth;
     }
 
@@ -64,6 +72,8 @@ public final class PassiveAdministration {
                                 "a backup is written on the machine of the active node; run the"
                                         + " command on node "
                                         + activeNode());
+                case "POST /api/v1/login-links" ->
+                        logins.withOwnUrl(member.forward(activeNode(), request));
                 default -> member.forward(activeNode(), request);
             };
         } catch (RefusedException refused) {
@@ -71,8 +81,21 @@ public final class PassiveAdministration {
         }
     }
 
-    /** Returns the id of the other node that is active. */
-    private int activeNode() {
+    /** Returns this node's role in the cluster's status. */
+    String role() {
+        return member.status().members().stream()
+                .filter(it -> it.id() == nodeId)
+                .map(ClusterStatus.NodeStatus::role)
+                .findFirst()
+                .orElse("opening");
+    }
+
+    /**
+     * Returns the id of the other node that is active.
+     *
+     * @throws RefusedException if there is none
+     */
+    public int activeNode() {
         ClusterStatus status = member.status();
         if (status.active() == nodeId) {
             throw new RefusedException(
@@ -86,7 +109,7 @@ public final class PassiveAdministration {
         return status.active();
     }
 
-    private Object cluster() {
+    Object cluster() {
         var self = new Node(nodeId, listeners.endpoints());
         List<Node> nodes =
                 Stream.concat(Stream.of(self), member.otherNodes().stream())
@@ -97,18 +120,27 @@ public final class PassiveAdministration {
                 image.clusterId(), self, nodes, image, "cluster", version, member);
     }
 
-    /** The node is ready while it has opened its listeners and knows an active node to relay to. */
-    private Health health() {
-        List<String> waitingFor;
+    /** Returns true if this node has opened its listeners and reaches a ready active node. */
+    public boolean isReady() {
+        return waitingFor().isEmpty();
+    }
+
+    private List<String> waitingFor() {
         try {
-            activeNode();
-            waitingFor =
-                    listeners.endpoints().isEmpty()
-                            ? List.of("the active node has not named its listeners yet")
-                            : List.of();
+            int active = activeNode();
+            if (!member.isReady(active)) {
+                return List.of("the active node " + active + " is not ready");
+            }
+            return relaying.getAsBoolean()
+                    ? List.of()
+                    : List.of("the active node has not named its listeners yet");
         } catch (RefusedException none) {
-            waitingFor = List.of(none.refusal().message());
+            return List.of(none.refusal().message());
         }
+    }
+
+    Health health() {
+        List<String> waitingFor = waitingFor();
         Health own = ownHealth.get();
         return new Health(
                 true, waitingFor.isEmpty(), waitingFor, own.degraded(), own.alarms(), List.of());

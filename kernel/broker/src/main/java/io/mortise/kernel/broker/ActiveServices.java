@@ -73,6 +73,7 @@ import io.mortise.kernel.transaction.PluginTransactions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.KeyValueSpace;
@@ -103,6 +104,7 @@ final class ActiveServices {
     private static final long TRANSACTION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final NodeServices node;
+    private final @Nullable PassiveServices passive;
     private final Closings closings;
     private final BrokerOptions options;
     private final CurrentConfig config;
@@ -131,9 +133,11 @@ final class ActiveServices {
     /**
      * Names the cluster if it is new, and creates the security services.
      *
+     * @param passive the services that a member has run so far, or null on a single node
      * @param closings receives the close action of each component that is started
      */
-    ActiveServices(NodeServices node, Closings closings) {
+    ActiveServices(NodeServices node, @Nullable PassiveServices passive, Closings closings) {
+        this.passive = passive;
         this.node = node;
         this.closings = closings;
         this.options = node.options();
@@ -156,17 +160,22 @@ final class ActiveServices {
         this.metadata = environment.metadata();
         String named = metadata.nameCluster(directory.clusterId()).toCompletableFuture().join();
         this.clusterId = node.cluster() == null ? directory.clusterId() : named;
-        this.security =
-                closings.add(
-                        new BrokerSecurity(
-                                metadata,
-                                scheduler,
-                                clock,
-                                random,
-                                metrics.kernel(),
-                                options.config().anonymous(),
-                                new BackgroundThreads("mortise-login")),
-                        BrokerSecurity::close);
+        this.security = passive == null ? newSecurity(node, closings) : passive.security();
+    }
+
+    /** Creates the security services, which write no metadata by themselves. */
+    static BrokerSecurity newSecurity(NodeServices node, Closings closings) {
+        PluginEnvironment environment = node.environment();
+        return closings.add(
+                new BrokerSecurity(
+                        environment.metadata(),
+                        environment.scheduler(),
+                        environment.clock(),
+                        environment.random(),
+                        environment.metrics().kernel(),
+                        node.options().config().anonymous(),
+                        new BackgroundThreads("mortise-login")),
+                BrokerSecurity::close);
     }
 
     /** Starts the components in order. Returns before stored sessions and queues are replayed. */
@@ -302,7 +311,10 @@ final class ActiveServices {
                         node.cluster());
         broker = self;
         var requests = new PluginRequests(plugins);
-        var access = new ConsoleAccess(files, environment, security, listeners, config);
+        ConsoleAccess access =
+                passive == null
+                        ? new ConsoleAccess(files, environment, security, listeners, config)
+                        : passive.console();
         console = access;
         AdminRouter admin = openAdministration(self, access, connectors, requests);
         administration = admin;
@@ -349,7 +361,9 @@ final class ActiveServices {
         Set<PluginKind> serving =
                 EnumSet.of(PluginKind.CONNECTOR, PluginKind.PROTOCOL, PluginKind.ADMIN);
         closings.push(() -> plugins.stopKinds(serving));
-        plugins.start(serving);
+        try (Registration _ = passive == null ? null : passive.handOverAdminPorts()) {
+            plugins.start(serving);
+        }
         config.started();
         openMonitoring(sessions, admin);
         openControl(admin, requests);
@@ -359,8 +373,6 @@ final class ActiveServices {
 
     private void openMonitoring(SessionRegistry sessions, AdminRouter admin) {
         closings.add(new Monitoring(environment), Monitoring::close)
-                .health(readiness, plugins)
-                .disks(logs, disks)
                 .topics(topics, protocols)
                 .statistics(admin)
                 .sys(sessions.sys(), options.config().monitoring(), BrokerLifecycle.version());
@@ -422,6 +434,9 @@ final class ActiveServices {
                         security,
                         readiness::health,
                         metrics::text);
+        if (passive != null) {
+            router.markActiveMember();
+        }
         router.mount(requests);
         var rules = new AccessRules(metadata);
         var warnings =
@@ -474,9 +489,9 @@ final class ActiveServices {
     }
 
     private void openControl(AdminRouter admin, PluginRequests requests) {
-        ControlServer passive = node.passiveControl();
-        if (passive != null) {
-            closings.push(passive.route(admin, requests));
+        ControlServer open = passive == null ? null : passive.control();
+        if (open != null) {
+            closings.push(open.route(admin, requests));
             return;
         }
         try {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.admin.PassiveAdministration;
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.cluster.AdminForwarding;
 import io.mortise.kernel.cluster.ClusterNode;
@@ -11,7 +10,7 @@ import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
-import io.mortise.kernel.control.ControlServer;
+import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
@@ -36,7 +35,6 @@ import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
-import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.kernel.security.ListenerGuard;
@@ -112,6 +110,9 @@ final class BrokerLifecycle implements AutoCloseable {
     /** Null on a single node. */
     private volatile @Nullable MemberRelay relay;
 
+    /** Null on a single node. */
+    private volatile @Nullable PassiveServices passive;
+
     /**
      * Connects one opening of a cluster's member to its supervisor.
      *
@@ -185,8 +186,10 @@ final class BrokerLifecycle implements AutoCloseable {
                             opened,
                             this::topicName,
                             openAlarms().transactions(),
-                            cluster,
-                            cluster == null ? null : openPassiveControl(cluster));
+                            cluster);
+            closings.add(new Monitoring(environment), Monitoring::close)
+                    .health(this::acceptsClients, plugins)
+                    .disks(logs.logs(), disks);
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {
             close();
             throw failed;
@@ -194,7 +197,7 @@ final class BrokerLifecycle implements AutoCloseable {
     }
 
     /**
-     * Opens the peer link of a cluster's member.
+     * Opens the peer link, the relay and the administration of a cluster's member.
      *
      * @param lastFailure why the node was reopened, or null at the first opening
      * @return a stage that completes with the members when this node can {@link #join} them
@@ -216,6 +219,7 @@ final class BrokerLifecycle implements AutoCloseable {
                                 scheduler,
                                 this::isReady),
                         MemberRelay::close);
+        passive = new PassiveServices(node, member(), relay, closings);
         return founded.thenCombine(CompletableFuture.allOf(opening), (members, _) -> members);
     }
 
@@ -226,24 +230,10 @@ final class BrokerLifecycle implements AutoCloseable {
                 version(), endpoints, options.sharedSettings(), lastFailure, readiness::ready);
     }
 
-    /** Opens the control socket, so that the status is available without an active node. */
-    private @Nullable ControlServer openPassiveControl(ClusterNode member) {
-        try {
-            var passive =
-                    new PassiveAdministration(
-                            directory.nodeId(),
-                            version(),
-                            member,
-                            metadata,
-                            listeners,
-                            readiness::health);
-            return closings.add(
-                    ControlServer.open(files.root(), passive::handle, scheduler),
-                    ControlServer::close);
-        } catch (IOException failed) {
-            LOG.warn("Cannot open the control socket: {}", PlainFailure.text(failed));
-            return null;
-        }
+    /** Returns the state that {@code /health/ready} reports, in any role. */
+    private boolean acceptsClients() {
+        PassiveServices member = passive;
+        return readiness.ready() || (member != null && member.isReady());
     }
 
     /** See {@link ClusterNode#join}. */
@@ -260,9 +250,10 @@ final class BrokerLifecycle implements AutoCloseable {
         if (cluster != null) {
             Objects.requireNonNull(relay).activate();
             logs.logs().promote();
+            Objects.requireNonNull(passive).activate();
             plugins.refreshDesiredStates();
         }
-        var services = new ActiveServices(node, closings);
+        var services = new ActiveServices(node, passive, closings);
         active = services;
         services.start();
         if (cluster != null) {
@@ -403,14 +394,24 @@ final class BrokerLifecycle implements AutoCloseable {
     private Listeners openListeners() {
         return new Listeners(
                 protocol -> new ConfiguredListeners(options, config.read()).of(protocol),
-                (name, _) ->
-                        ListenerGuard.check(
-                                options.config(),
-                                config.read().listener(name),
-                                !metadata.image().users().isEmpty()),
+                (name, _) -> checkBind(config.read().listener(name)),
                 clock,
                 scheduler,
                 metrics.kernel());
+    }
+
+    /**
+     * A new cluster has no users until its first active node has imported them, but its nodes must
+     * already answer health checks. The admin plugin admits no anonymous caller, and {@link
+     * ActiveServices} checks its listeners again.
+     */
+    private @Nullable Refusal checkBind(ListenerConfig listener) {
+        boolean passiveAdmin =
+                cluster != null
+                        && active == null
+                        && listener.protocol().equals(ListenerConfig.ADMIN);
+        return ListenerGuard.check(
+                options.config(), listener, passiveAdmin || !metadata.image().users().isEmpty());
     }
 
     private PluginHost openPlugins() throws IOException {

@@ -17,9 +17,11 @@ import io.mortise.kernel.listener.RelayIntake;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.PluginDefinitions;
 import io.mortise.spi.Registration;
+import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.runtime.Scheduler;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,7 @@ final class MemberRelay implements AutoCloseable {
     private final Registration following;
     private final Registration checking;
     private volatile @Nullable String stored;
+    private volatile boolean listening;
 
     // Guarded by this.
     private @Nullable String opened;
@@ -102,6 +105,16 @@ final class MemberRelay implements AutoCloseable {
         cluster.link().serveRelayed(new RelayIntake(listeners, config.anonymous()));
     }
 
+    /** Returns true once this node has opened the listeners that it relays. */
+    boolean isListening() {
+        return listening;
+    }
+
+    /** See {@link ConnectionRelay#takeOver}. */
+    void takeOver(Connection connection, ByteBuf received, ConnectionRelay.AdminOptions options) {
+        relay.takeOver(connection, received, options);
+    }
+
     private synchronized void check() {
         if (closed) {
             return;
@@ -114,6 +127,7 @@ final class MemberRelay implements AutoCloseable {
                 && (!protocols.equals(opened) || ++checks % CHECKS_PER_RETRY == 0)) {
             opened = protocols;
             relay.listen(parse(protocols));
+            listening = true;
         }
     }
 
@@ -144,7 +158,7 @@ final class MemberRelay implements AutoCloseable {
         }
         heldPorts.close();
         heldPorts = () -> {};
-        // Each node has its own health, metrics and admin token, so that listener is not relayed.
+        // Each node runs the admin plugin itself, which chooses the connections that are relayed.
         List<Protocol> protocols =
                 listeners.protocols().stream()
                         .filter(it -> !it.name().equals(ListenerConfig.ADMIN))

@@ -25,6 +25,7 @@ import io.mortise.spi.protocol.ConsumerGroups;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Sets up the broker-wide metrics, the statistics and the {@code $SYS} topics. Not thread-safe. */
 final class Monitoring implements AutoCloseable {
@@ -38,11 +39,11 @@ final class Monitoring implements AutoCloseable {
     }
 
     /** Registers the gauges for readiness and failed plugins. */
-    Monitoring health(Readiness readiness, PluginHost plugins) {
+    Monitoring health(BooleanSupplier ready, PluginHost plugins) {
         gauges.gauge(
                 "mortise_broker_ready",
                 "1 if the broker is ready according to /health/ready, otherwise 0",
-                () -> readiness.ready() ? 1 : 0);
+                () -> ready.getAsBoolean() ? 1 : 0);
         gauges.gauge(
                 "mortise_plugin_failed",
                 "Plugins that have failed",

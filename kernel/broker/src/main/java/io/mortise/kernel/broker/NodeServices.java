@@ -5,7 +5,6 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.cluster.ClusterNode;
-import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.partition.LogHost;
@@ -25,7 +24,6 @@ import java.util.function.Function;
  *
  * @param topicNames resolves topic ids for messages
  * @param cluster this node's membership, or null on a single node
- * @param passiveControl the control socket of a member, or null if it is not open
  */
 record NodeServices(
         BrokerOptions options,
@@ -43,5 +41,4 @@ record NodeServices(
         BrokerTopics topics,
         Function<TopicId, String> topicNames,
         OpenTransactions openTransactions,
-        @Nullable ClusterNode cluster,
-        @Nullable ControlServer passiveControl) {}
+        @Nullable ClusterNode cluster) {}

@@ -76,8 +76,7 @@ final class ProtocolActivator<P> implements PluginActivator<P> {
     }
 
     /** A protocol with the listeners that it opened. */
-    private record ActiveProtocol(
-            Protocol protocol, PluginListeners listeners, Registration running)
+    record ActiveProtocol(Protocol protocol, PluginListeners listeners, Registration running)
             implements ActivePlugin {
         @Override
         public boolean ready() {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /**
  * The login sessions of the admin API, and the unused one-time tokens. Both are held only in
@@ -29,6 +30,9 @@ public final class LoginSessions {
     static final int MAX_OF_ONE_USER = 32;
     private static final int MOST = 4_096;
     private static final int MAX_ONE_TIME_TOKENS = 32;
+
+    /** 32 bytes in base64url without padding. */
+    private static final Pattern SECRET = Pattern.compile("[A-Za-z0-9_-]{43}");
 
     /**
      * A newly created secret.
@@ -148,6 +152,11 @@ public final class LoginSessions {
     /** Ends all sessions of these users. */
     public synchronized void endAllOf(Set<Principal> principals) {
         sessions.values().removeIf(it -> principals.contains(it.session().principal()));
+    }
+
+    /** Returns true if a token has the form of the secrets that this class creates. */
+    public static boolean hasSecretForm(byte[] token) {
+        return SECRET.matcher(new String(token, UTF_8)).matches();
     }
 
     private String secret() {

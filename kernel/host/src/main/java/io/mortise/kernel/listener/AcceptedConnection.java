@@ -135,9 +135,12 @@ final class AcceptedConnection implements Connection {
         return arrival;
     }
 
-    /** Detaches this connection from its channel, which is handed over to another plugin. */
+    /**
+     * Detaches this connection from its channel, which is handed over to another plugin or a relay.
+     */
     void leave() {
         arrival.pending().done();
         channel.attr(KEY).set(null);
+        claim.plugin().disown(channel);
     }
 }

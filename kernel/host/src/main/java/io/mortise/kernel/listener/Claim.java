@@ -10,7 +10,6 @@ import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.runtime.Clock;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 
@@ -173,18 +172,7 @@ final class Claim {
      * @param arrived adds the handlers after that one; runs on the plugin's event loop
      */
     void move(ChannelHandlerContext waiting, Runnable arrived) {
-        var held = (HeldBytes) waiting.handler();
-        Channel channel = waiting.channel();
-        channel.config().setAutoRead(false);
-        ChannelFutureListener adopted =
-                future -> {
-                    if (future.isSuccess()) {
-                        held.passOn(waiting, arrived);
-                    } else {
-                        held.forget();
-                    }
-                };
-        channel.deregister().addListener(left -> plugin().adopt(channel).addListener(adopted));
+        ((HeldBytes) waiting.handler()).move(waiting, plugin(), arrived);
     }
 
     /** Starts a channel's first-frame timeout. */

@@ -3,10 +3,16 @@
 
 package io.mortise.kernel.listener;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ListenerSpec;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
@@ -30,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
  * Accepts clients on a passive node of a cluster, and relays each connection to the active node. It
@@ -47,6 +54,13 @@ public final class ConnectionRelay implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 4;
 
     private static final long WAIT_SECONDS = 10;
+    private static final long ADMIN_WAIT_SECONDS = 3;
+
+    /** The first bytes of the HTTP/1 methods. */
+    private static final List<String> HTTP_PREFIXES =
+            List.of("GET ", "HEAD", "POST", "PUT ", "PATC", "DELE", "OPTI");
+
+    private static final int HTTP_PREFIX_BYTES = 4;
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_WARNINGS = 100;
     private static final WriteBufferWaterMark BUFFERED_BYTES =
@@ -94,8 +108,51 @@ public final class ConnectionRelay implements AutoCloseable {
         }
     }
 
-    /** Takes over an accepted channel that has no event loop yet. Called on the accepting loop. */
-    void take(Channel channel, Entrance entrance, List<Endpoint> endpoints) {
+    /**
+     * What the relay needs for a connection of the admin plugin.
+     *
+     * @param tokenDigest the digest of this node's admin token
+     * @param errorResponse returns the response that tells a client why it is not relayed
+     */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    public record AdminOptions(byte[] tokenDigest, Function<String, byte[]> errorResponse) {}
+
+    /**
+     * Takes over a connection that the admin plugin has accepted. Called on its event loop. Such
+     * connections are limited by their listener's {@code maxConnections}.
+     *
+     * @param received the bytes that the plugin has read; taken
+     */
+    public void takeOver(Connection connection, ByteBuf received, AdminOptions options) {
+        var accepted = (AcceptedConnection) connection;
+        Channel channel = accepted.channel();
+        List<Endpoint> endpoints =
+                listeners.endpoints().stream()
+                        .filter(it -> it.listener().equals(accepted.listener()))
+                        .toList();
+        if (endpoints.isEmpty()) { // The listener is closing.
+            received.release();
+            var _ = channel.close();
+            return;
+        }
+        channel.config().setAutoRead(false).setWriteBufferWaterMark(BUFFERED_BYTES);
+        var held = new HeldBytes();
+        ChannelHandlerContext waiting = channel.pipeline().addLast(held).context(held);
+        held.channelRead(waiting, received);
+        accepted.leave();
+        ReadBuffers buffers = accepted.arrival().buffers();
+        held.move(
+                waiting, loops, () -> new Client(channel, endpoints, buffers, options).begin(null));
+    }
+
+    /**
+     * Takes over an accepted channel that has no event loop yet. Called on the accepting loop.
+     *
+     * @param sharing the admin plugin's claim if it shares the port, and so receives the HTTP
+     *     clients; otherwise null
+     */
+    void take(
+            Channel channel, Entrance entrance, List<Endpoint> endpoints, @Nullable Claim sharing) {
         if (open.incrementAndGet() > MAX_CONNECTIONS) {
             open.decrementAndGet();
             ConnectionCloseLog.log(
@@ -112,8 +169,8 @@ public final class ConnectionRelay implements AutoCloseable {
                         new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel registered) {
-                                var client = new Client(registered, endpoints, buffers);
-                                entrance.enter(registered, client::begin);
+                                var client = new Client(registered, endpoints, buffers, null);
+                                entrance.enter(registered, () -> client.begin(sharing));
                             }
                         });
         loops.adopt(channel);
@@ -172,6 +229,14 @@ public final class ConnectionRelay implements AutoCloseable {
         private final ReadBuffers buffers;
         private final LoopClients ofLoop;
         private final Future<?> deadline;
+        private final ChannelFutureListener onClose;
+
+        /** Null unless the admin plugin has handed the connection over. */
+        private final @Nullable AdminOptions admin;
+
+        /** The admin plugin's claim on a shared port, until the first bytes have arrived. */
+        private @Nullable Claim sharing;
+
         private byte[] header = {};
         private String lastFailure = "no node is active";
 
@@ -179,24 +244,33 @@ public final class ConnectionRelay implements AutoCloseable {
         private @Nullable RelayTarget node;
         private @Nullable Channel upstream;
 
-        Client(Channel channel, List<Endpoint> endpoints, ReadBuffers buffers) {
+        Client(
+                Channel channel,
+                List<Endpoint> endpoints,
+                ReadBuffers buffers,
+                @Nullable AdminOptions admin) {
+            this.admin = admin;
             this.channel = channel;
             this.endpoints = endpoints;
             this.buffers = buffers;
             this.ofLoop = byLoop.computeIfAbsent(channel.eventLoop(), _ -> new LoopClients());
             this.deadline =
                     channel.eventLoop()
-                            .schedule(() -> refuse(lastFailure), WAIT_SECONDS, TimeUnit.SECONDS);
-            channel.closeFuture()
-                    .addListener(
-                            _ -> {
-                                deadline.cancel(false);
-                                ofLoop.remove(this);
-                            });
+                            .schedule(
+                                    () -> refuse(lastFailure),
+                                    admin == null ? WAIT_SECONDS : ADMIN_WAIT_SECONDS,
+                                    TimeUnit.SECONDS);
+            this.onClose =
+                    _ -> {
+                        deadline.cancel(false);
+                        ofLoop.remove(this);
+                    };
+            channel.closeFuture().addListener(onClose);
         }
 
         /** Called when the client's address is known. */
-        void begin() {
+        void begin(@Nullable Claim sharingPort) {
+            sharing = sharingPort;
             channel.pipeline().addLast(this);
             SslHandler tls = channel.pipeline().get(SslHandler.class);
             if (tls == null) {
@@ -220,6 +294,9 @@ public final class ConnectionRelay implements AutoCloseable {
         }
 
         private void enqueue(boolean encrypted) {
+            if (sharing != null) {
+                return; // The first bytes decide.
+            }
             if (!(PeerAddress.of(channel) instanceof InetSocketAddress client)
                     || !(channel.localAddress() instanceof InetSocketAddress reached)) {
                 var _ = channel.close(); // The socket was reset.
@@ -232,7 +309,8 @@ public final class ConnectionRelay implements AutoCloseable {
                                         client,
                                         reached,
                                         encrypted,
-                                        AcceptedConnection.certificate(channel))
+                                        AcceptedConnection.certificate(channel),
+                                        admin == null ? new byte[0] : admin.tokenDigest())
                                 .encode();
                 ofLoop.add(this);
             } catch (IOException | CertificateException invalid) {
@@ -243,7 +321,39 @@ public final class ConnectionRelay implements AutoCloseable {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             super.channelRead(ctx, message);
-            channel.config().setAutoRead(false);
+            Claim claim = sharing;
+            ByteBuf first = held();
+            if (claim == null) {
+                channel.config().setAutoRead(false);
+            } else if (first != null && first.readableBytes() >= HTTP_PREFIX_BYTES) {
+                channel.config().setAutoRead(false);
+                sharing = null;
+                route(ctx, claim, first.toString(first.readerIndex(), HTTP_PREFIX_BYTES, US_ASCII));
+            }
+        }
+
+        /** Passes an HTTP client of a shared port to the admin plugin, and relays any other. */
+        private void route(ChannelHandlerContext ctx, Claim claim, String prefix) {
+            boolean encrypted = channel.pipeline().get(SslHandler.class) != null;
+            if (!HTTP_PREFIXES.contains(prefix)) {
+                enqueue(encrypted);
+            } else if (claim.count(channel)) {
+                deadline.cancel(false);
+                channel.closeFuture().removeListener(onClose); // It is confined to this loop.
+                loops.disown(channel);
+                claim.move(
+                        ctx,
+                        () ->
+                                claim.begin(
+                                        new Arrival(
+                                                channel,
+                                                claim.name(),
+                                                encrypted,
+                                                buffers,
+                                                claim.expect(channel))));
+            } else {
+                var _ = channel.close();
+            }
         }
 
         void connect(RelayTarget active) {
@@ -311,7 +421,13 @@ public final class ConnectionRelay implements AutoCloseable {
 
         private void refuse(String why) {
             ConnectionCloseLog.log(channel, "it cannot be relayed, because " + why);
-            var _ = channel.close();
+            if (admin == null) {
+                var _ = channel.close();
+            } else if (!hasEnded()) {
+                forget(); // An attempt in progress must not deliver the refused request.
+                channel.writeAndFlush(Unpooled.wrappedBuffer(admin.errorResponse().apply(why)))
+                        .addListener(ChannelFutureListener.CLOSE);
+            }
         }
     }
 }

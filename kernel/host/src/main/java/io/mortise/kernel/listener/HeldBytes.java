@@ -3,6 +3,8 @@
 package io.mortise.kernel.listener;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
@@ -50,6 +52,21 @@ class HeldBytes extends ChannelInboundHandlerAdapter {
             ctx.fireChannelReadComplete();
         }
         ctx.pipeline().remove(this);
+    }
+
+    /** Moves the channel to an event loop of {@code target}, and calls {@link #passOn} there. */
+    final void move(ChannelHandlerContext ctx, PluginListeners target, Runnable next) {
+        Channel channel = ctx.channel();
+        channel.config().setAutoRead(false);
+        ChannelFutureListener adopted =
+                future -> {
+                    if (future.isSuccess()) {
+                        passOn(ctx, next);
+                    } else {
+                        forget();
+                    }
+                };
+        channel.deregister().addListener(left -> target.adopt(channel).addListener(adopted));
     }
 
     /** Returns true if the connection has closed or was handed over. */

@@ -279,7 +279,7 @@ public final class Listeners implements AutoCloseable {
     private Port relayPort(ListenerSpec spec, String name, ListenerSettings wanted) {
         Port port = byListener.get(name);
         if (port == null) {
-            port = openPort(spec, Detector.ANY, name, wanted);
+            port = openPort(spec, null, name, wanted);
             byListener.put(name, port);
             LOG.info("Listener '{}' relays to the active node on {}", name, text(port.addresses()));
         }
@@ -346,9 +346,13 @@ public final class Listeners implements AutoCloseable {
         }
     }
 
-    /** Opens a listener's port, or returns the port of another listener that it may share. */
+    /**
+     * Opens a listener's port, or returns the port of another listener that it may share.
+     *
+     * @param detector null for a relay, which leaves the detection to the active node
+     */
     private Port openPort(
-            ListenerSpec spec, Detector detector, String name, ListenerSettings wanted) {
+            ListenerSpec spec, @Nullable Detector detector, String name, ListenerSettings wanted) {
         int number = wanted.port() == -1 ? spec.defaultPort() : wanted.port();
         for (Map.Entry<String, Port> owner : byListener.entrySet()) {
             Port port = owner.getValue();

@@ -203,7 +203,9 @@ final class Port {
             List<Claim> takers = current;
             Relayed relay = relayed;
             if (relay != null) {
-                relay.relay().take(child, entrance, relay.endpoints());
+                // Only the admin plugin runs beside a relay.
+                Claim admin = takers.isEmpty() ? null : takers.getLast();
+                relay.relay().take(child, entrance, relay.endpoints(), admin);
                 return;
             }
             switch (takers.size()) {

@@ -28,13 +28,17 @@ import java.util.List;
  * @param reached the address of the socket that the client reached
  * @param encrypted true if the relaying node has terminated TLS
  * @param certificate the client's verified certificate, or null if it presented none
+ * @param adminTokenDigest the digest of the relaying node's admin token on a connection that its
+ *     admin plugin has handed over; otherwise empty
  */
+@SuppressWarnings("ArrayRecordComponent") // It is never compared.
 record RelayHeader(
         List<Endpoint> listeners,
         InetSocketAddress client,
         InetSocketAddress reached,
         boolean encrypted,
-        @Nullable X509Certificate certificate) {
+        @Nullable X509Certificate certificate,
+        byte[] adminTokenDigest) {
 
     /**
      * Returns the relaying node's endpoint of a listener, or null if the port is not that
@@ -59,6 +63,8 @@ record RelayHeader(
         write(out, client);
         write(out, reached);
         out.writeBoolean(encrypted);
+        out.writeByte(adminTokenDigest.length);
+        out.write(adminTokenDigest);
         out.write(certificate == null ? new byte[0] : certificate.getEncoded());
         return bytes.toByteArray();
     }
@@ -79,12 +85,14 @@ record RelayHeader(
         InetSocketAddress client = readAddress(in);
         InetSocketAddress reached = readAddress(in);
         boolean encrypted = in.readBoolean();
+        byte[] adminTokenDigest = in.readNBytes(in.readUnsignedByte());
         X509Certificate certificate =
                 in.available() == 0
                         ? null
                         : (X509Certificate)
                                 CertificateFactory.getInstance("X.509").generateCertificate(in);
-        return new RelayHeader(listeners, client, reached, encrypted, certificate);
+        return new RelayHeader(
+                listeners, client, reached, encrypted, certificate, adminTokenDigest);
     }
 
     private static InetSocketAddress readAddress(DataInputStream in) throws IOException {

@@ -53,6 +53,15 @@ public final class RelayIntake {
         return channel.hasAttr(HEADER) ? channel.attr(HEADER).get() : null;
     }
 
+    /**
+     * Returns the digest of the admin token of the node that relays a connection. The result is
+     * empty unless that node's admin plugin has handed the connection over.
+     */
+    public static byte[] adminTokenDigest(Channel channel) {
+        RelayHeader header = header(channel);
+        return header == null ? new byte[0] : header.adminTokenDigest().clone();
+    }
+
     /** A relayed connection that this node will serve. */
     public static final class Admission {
         private final RelayHeader header;

@@ -107,13 +107,19 @@ final class WebSocketHandOver {
     /** Returns true if the given MQTT listener would accept this connection's client, too. */
     private boolean wouldLetIn(Claim listener, WebSocketRequest request) {
         Port port = listener.port();
+        // The addresses of a relayed channel are those of the link between the nodes.
+        RelayHeader relayed = RelayIntake.header(channel);
         if (port == null
                 || port.settings().requiresClientCertificate()
                 || (port.entrance().encrypted() && !connection.encrypted())
-                || !port.entrance().admits(channel)) {
+                || !(relayed == null
+                        ? port.entrance().admits(channel)
+                        : port.entrance().proxies() == null)) {
             return false;
         }
-        InetAddress reached = ((InetSocketAddress) channel.localAddress()).getAddress();
+        InetAddress reached =
+                (relayed == null ? (InetSocketAddress) channel.localAddress() : relayed.reached())
+                        .getAddress();
         boolean local =
                 connection.remote().getAddress().isLoopbackAddress()
                         && !request.forwardedFromAfar();
@@ -126,7 +132,6 @@ final class WebSocketHandOver {
 
     private void move(Claim guest, ChannelHandlerContext waiting) {
         connection.leave();
-        host.plugin().disown(channel);
         guest.move(
                 waiting,
                 () -> {

@@ -119,7 +119,35 @@ public final class PluginHost implements AutoCloseable {
     public void refreshDesiredStates() {
         slots.replaceAll(
                 (_, slot) ->
-                        slot.descriptor().kind() == PluginKind.STORAGE ? slot : slot(slot.unit()));
+                        slot.descriptor().kind() == PluginKind.STORAGE
+                                        || slot.status().state() == PluginState.ACTIVE
+                                ? slot
+                                : slot(slot.unit()));
+    }
+
+    /**
+     * Starts the plugins of these kinds that have not been started, and applies the stops and
+     * starts that an operator has requested on another node. Blocks. Call it only on a node that
+     * handles no commands.
+     */
+    public void followDesiredStates(Set<PluginKind> kinds) {
+        for (PluginSlot slot : slots.values()) {
+            if (!kinds.contains(slot.descriptor().kind())) {
+                continue;
+            }
+            PluginStatus status = slot.status();
+            boolean stopped = status.state() == PluginState.STOPPED;
+            boolean unused = stopped && status.reason() != null;
+            PluginSlot current = slot;
+            if (!unused && stopped != (wanted(slot) == DesiredState.STOPPED)) {
+                shutDown(slot);
+                current = slot(slot.unit());
+                slots.put(status.id(), current);
+            }
+            if (current.status().state() == PluginState.INSTALLED) {
+                startOrMarkFailed(current);
+            }
+        }
     }
 
     /** Makes all later stops close connections without draining them. */
@@ -553,11 +581,17 @@ public final class PluginHost implements AutoCloseable {
 
     private static void startAtBoot(PluginSlot slot, CountDownLatch done) {
         try {
+            startOrMarkFailed(slot);
+        } finally {
+            done.countDown();
+        }
+    }
+
+    private static void startOrMarkFailed(PluginSlot slot) {
+        try {
             slot.start();
         } catch (RefusedException told) {
             LOG.debug("{} is marked FAILED", slot.descriptor().title(), told);
-        } finally {
-            done.countDown();
         }
     }
 

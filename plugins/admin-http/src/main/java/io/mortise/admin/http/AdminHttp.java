@@ -6,6 +6,9 @@ import io.mortise.connections.http.BodyMemory;
 import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.AdminProvider;
+import io.mortise.spi.admin.PassiveAdminContext;
+import io.mortise.spi.admin.PassiveAdminProvider;
+import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
@@ -19,9 +22,11 @@ import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
 /** The entry point of the plugin, which opens the listener {@code admin}. */
-public final class AdminHttp implements AdminProvider {
+public final class AdminHttp implements AdminProvider, PassiveAdminProvider {
     private static final int DEFAULT_PORT = 8080;
     private static final int FIRST_FRAME_TIMEOUT_SECONDS = 10;
+    private static final ListenerSpec LISTENER =
+            new ListenerSpec("admin", DEFAULT_PORT, Detector.ANY, FIRST_FRAME_TIMEOUT_SECONDS);
 
     /**
      * The lower bound of the limit for JSON bodies. It is enough for a message of 16 MB in base64.
@@ -30,47 +35,33 @@ public final class AdminHttp implements AdminProvider {
 
     @Override
     public Protocol start(AdminContext context) {
-        int maxBodyBytes =
-                Math.toIntExact(
-                        Math.min(Integer.MAX_VALUE, context.config().integer("maxBodyBytes")));
-        ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
-        ChannelGroup streams = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
-        var unsent = new UnsentResponses(context.broker().memory());
+        var server = new Server(KernelServices.of(context), context.config());
         context.listen(
-                new ListenerSpec("admin", DEFAULT_PORT, Detector.ANY, FIRST_FRAME_TIMEOUT_SECONDS),
-                connection ->
-                        accept(context, connections, streams, unsent, maxBodyBytes, connection));
-        return new Running(connections);
+                LISTENER,
+                connection -> {
+                    server.connections.add(connection.channel());
+                    // The next request of a relayed connection may be for the relaying node.
+                    server.addHandlers(connection, connection.relayEndpoint() == null);
+                });
+        return server;
     }
 
-    private static void accept(
-            AdminContext context,
-            ChannelGroup connections,
-            ChannelGroup streams,
-            UnsentResponses unsent,
-            int maxBodyBytes,
-            Connection connection) {
-        connections.add(connection.channel());
-        ChannelPipeline pipeline = connection.channel().pipeline();
-        var callers =
-                new CallerResolver(
-                        context.administration(), context.broker().security(), connection);
-        var gate = new CallerGate(callers);
-        var bodies =
-                new BodyMemory(
-                        context.broker().memory(),
-                        maxBodyBytes,
-                        AdminHttp::heapLimit,
-                        (status, why) -> Responses.problem(status, why.reason(), why.message()));
-        pipeline.addLast(unsent.newHandler());
-        pipeline.addLast(new HttpServerCodec());
-        pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
-        pipeline.addLast(new WebSocketUpgrades(connection, connections));
-        pipeline.addLast(gate);
-        pipeline.addLast(bodies);
-        pipeline.addLast(new RequestAggregator(maxBodyBytes));
-        pipeline.addLast(
-                new ResourceHandler(context, callers, gate::caller, streams, bodies, unsent));
+    @Override
+    public Protocol startPassive(PassiveAdminContext context) {
+        var server = new Server(KernelServices.of(context), context.config());
+        context.listen(
+                LISTENER,
+                connection -> {
+                    server.connections.add(connection.channel());
+                    var router =
+                            new PassiveRouter(
+                                    context,
+                                    connection,
+                                    server.connections,
+                                    () -> server.addHandlers(connection, false));
+                    connection.channel().pipeline().addLast(router);
+                });
+        return server;
     }
 
     private static long heapLimit(HttpRequest request) {
@@ -80,7 +71,51 @@ public final class AdminHttp implements AdminProvider {
     }
 
     /** The running plugin, which closes its connections when it stops. */
-    private record Running(ChannelGroup connections) implements Protocol {
+    private static final class Server implements Protocol {
+        private final ChannelGroup connections =
+                new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+        private final ChannelGroup streams =
+                new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+        private final KernelServices kernel;
+        private final UnsentResponses unsent;
+        private final int maxBodyBytes;
+
+        Server(KernelServices kernel, PluginConfig config) {
+            this.kernel = kernel;
+            this.unsent = new UnsentResponses(kernel.memory());
+            this.maxBodyBytes =
+                    Math.toIntExact(Math.min(Integer.MAX_VALUE, config.integer("maxBodyBytes")));
+        }
+
+        /**
+         * Adds the handlers that answer a connection's requests.
+         *
+         * @param persistent false to close the connection after its first response
+         */
+        void addHandlers(Connection connection, boolean persistent) {
+            ChannelPipeline pipeline = connection.channel().pipeline();
+            var callers =
+                    new CallerResolver(kernel.administration(), kernel.security(), connection);
+            var gate = new CallerGate(callers);
+            var bodies =
+                    new BodyMemory(
+                            kernel.memory(),
+                            maxBodyBytes,
+                            AdminHttp::heapLimit,
+                            (status, why) ->
+                                    Responses.problem(status, why.reason(), why.message()));
+            pipeline.addLast(unsent.newHandler());
+            pipeline.addLast(new HttpServerCodec());
+            pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
+            pipeline.addLast(new WebSocketUpgrades(connection, connections));
+            pipeline.addLast(gate);
+            pipeline.addLast(bodies);
+            pipeline.addLast(new RequestAggregator(maxBodyBytes));
+            pipeline.addLast(
+                    new ResourceHandler(
+                            kernel, callers, gate::caller, streams, bodies, unsent, persistent));
+        }
+
         @Override
         public boolean ready() {
             return true;

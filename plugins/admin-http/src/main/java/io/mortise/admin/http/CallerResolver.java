@@ -28,7 +28,7 @@ record CallerResolver(Administration administration, Security security, Connecti
         if (shown.user() != null) {
             return null;
         }
-        return administration.authorized(shown.secret())
+        return administration.authorized(shown.secret(), connection)
                 ? new Caller(Caller.OWNER.principal(), host())
                 : administration.session(shown.secret(), host());
     }

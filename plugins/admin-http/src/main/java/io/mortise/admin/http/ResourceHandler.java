@@ -8,7 +8,6 @@ import io.mortise.connections.http.BodyMemory;
 import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Registration;
-import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.netty.buffer.ByteBufUtil;
@@ -44,34 +43,38 @@ import java.util.stream.Collectors;
 final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ResourceHandler.class);
 
-    private final AdminContext plugin;
+    private final KernelServices kernel;
     private final Administration administration;
     private final CallerResolver callers;
     private final Supplier<@Nullable Caller> caller;
     private final ChannelGroup streams;
     private final BodyMemory bodies;
     private final UnsentResponses unsent;
+    private final boolean persistent;
 
     /**
      * Creates the handler for one connection.
      *
      * @param caller supplies the caller of the current request, or null if the request is public
      * @param streams the plugin's connections that carry event streams
+     * @param persistent false to close the connection after its first response
      */
     ResourceHandler(
-            AdminContext plugin,
+            KernelServices kernel,
             CallerResolver callers,
             Supplier<@Nullable Caller> caller,
             ChannelGroup streams,
             BodyMemory bodies,
-            UnsentResponses unsent) {
-        this.plugin = plugin;
-        this.administration = plugin.administration();
+            UnsentResponses unsent,
+            boolean persistent) {
+        this.kernel = kernel;
+        this.administration = kernel.administration();
         this.callers = callers;
         this.caller = caller;
         this.streams = streams;
         this.bodies = bodies;
         this.unsent = unsent;
+        this.persistent = persistent;
     }
 
     @Override
@@ -126,7 +129,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
                     .thenApply(Responses::of);
         } else if (method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD)) {
             String encodings = request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "");
-            return aside(() -> PageFiles.answer(plugin.pages(), path, encodings));
+            return aside(() -> PageFiles.answer(kernel.pages().get(), path, encodings));
         }
         return completedFuture(
                 Responses.problem(
@@ -136,7 +139,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     }
 
     private CompletionStage<FullHttpResponse> aside(Supplier<FullHttpResponse> mayBlock) {
-        return CompletableFuture.supplyAsync(mayBlock, plugin.scheduler()::execute);
+        return CompletableFuture.supplyAsync(mayBlock, kernel.scheduler()::execute);
     }
 
     private FullHttpResponse metrics(Caller who) {
@@ -150,7 +153,12 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         Administration.Health health = administration.publicHealth();
         boolean good = path.endsWith("live") ? health.live() : health.ready();
         StringBuilder body = new StringBuilder("{\"status\":");
-        body.append(Responses.quoted(good ? "UP" : "DOWN")).append(",\"waitingFor\":[");
+        body.append(Responses.quoted(good ? "UP" : "DOWN"));
+        String role = administration.role();
+        if (role != null) {
+            body.append(",\"role\":").append(Responses.quoted(role));
+        }
+        body.append(",\"waitingFor\":[");
         append(body, health.waitingFor());
         body.append("],\"degraded\":[");
         append(body, health.degraded());
@@ -207,7 +215,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
             ChannelHandlerContext context,
             HttpRequest request,
             CompletionStage<FullHttpResponse> answer) {
-        boolean keepAlive = HttpUtil.isKeepAlive(request);
+        boolean keepAlive = persistent && HttpUtil.isKeepAlive(request);
         boolean repeatable = request.method().equals(HttpMethod.GET);
         Registration body = bodies.take();
         answer.whenComplete((_, _) -> body.close());

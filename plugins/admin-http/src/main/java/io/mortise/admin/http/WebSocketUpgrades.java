@@ -42,7 +42,7 @@ final class WebSocketUpgrades extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static boolean asksForWebSocket(HttpRequest request) {
+    static boolean asksForWebSocket(HttpRequest request) {
         return request.decoderResult().isSuccess()
                 && request.method().equals(HttpMethod.GET)
                 && request.headers()

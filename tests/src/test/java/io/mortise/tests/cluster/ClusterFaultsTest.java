@@ -121,7 +121,6 @@ class ClusterFaultsTest {
             cluster.start();
             run.start(postgres, directory);
             for (int round = 0; round < 3; round++) {
-                run.beginBurst();
                 killAll(cluster, run);
             }
             run.stopAndCheck();
@@ -159,7 +158,6 @@ class ClusterFaultsTest {
         long startNanos = System.nanoTime();
         int active = cluster.awaitActive();
         int follower = follower(active, cluster);
-        run.beginBurst();
         switch (round) {
             case KILL_ACTIVE -> kill(active, "active", cluster, run);
             case SUSPEND_ACTIVE -> suspend(active, "active", cluster, run);
@@ -179,6 +177,7 @@ class ClusterFaultsTest {
     }
 
     private static void killAll(ClusterProcesses cluster, FaultRun run) throws Exception {
+        run.beginBurst();
         cluster.killAll();
         Fault fault = run.recordFault("the kill of all nodes");
         cluster.start();
@@ -192,6 +191,7 @@ class ClusterFaultsTest {
     /** All clients must continue while the node is down. */
     private static void kill(int id, String role, ClusterProcesses cluster, FaultRun run)
             throws Exception {
+        run.beginBurst();
         cluster.kill(id);
         run.awaitProgress(run.recordFault("the kill of " + role + " node " + id));
         cluster.restart(id);
@@ -204,6 +204,7 @@ class ClusterFaultsTest {
      */
     private static void suspend(int id, String role, ClusterProcesses cluster, FaultRun run)
             throws Exception {
+        run.beginBurst();
         cluster.suspend(id);
         Fault fault = run.recordFault("the suspension of " + role + " node " + id);
         cluster.awaitActive();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.connector.testing.TestTools;
 import io.mortise.tests.process.ChildProcess;
 
@@ -11,14 +13,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
  * A network for the nodes of a cluster, in which a test can drop the packets between them. Each
@@ -32,6 +36,9 @@ import java.util.concurrent.ConcurrentLinkedDeque;
  *
  * <p>A link is cut by giving the sender a wrong Ethernet address for the receiver. The packets
  * leave normally and every node discards them, so neither side sees an error or a reset.
+ *
+ * <p>A namespace with a name would outlive a JVM that is killed. The names are therefore deleted as
+ * soon as HAProxy has opened them, and each namespace is kept by a process that ends with the JVM.
  */
 final class ClusterNetwork implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -43,14 +50,11 @@ final class ClusterNetwork implements AutoCloseable {
     private final Path directory;
     private final int size;
     private final String prefix = "mortise-test-" + UUID.randomUUID().toString().substring(0, 8);
-    private final Deque<String> namespaces = new ConcurrentLinkedDeque<>();
+    private final Deque<String> names = new ArrayDeque<>();
+    private final Map<String, ChildProcess> holders = new HashMap<>();
     private final Set<Link> cutLinks = new HashSet<>();
     private final List<String> forwardings = new ArrayList<>();
-
-    /** Namespaces outlive the JVM, so they must also be removed when a run is interrupted. */
-    private final Thread shutdownHook = new Thread(this::remove, "remove-namespaces");
-
-    private volatile @Nullable ChildProcess proxy;
+    private @Nullable ChildProcess proxy;
 
     /**
      * Creates the namespaces.
@@ -62,7 +66,6 @@ final class ClusterNetwork implements AutoCloseable {
         TestTools.require("ip", "nsenter", "haproxy");
         this.directory = directory;
         this.size = size;
-        Runtime.getRuntime().addShutdownHook(shutdownHook);
         try {
             create();
         } catch (IOException failed) {
@@ -104,7 +107,17 @@ final class ClusterNetwork implements AutoCloseable {
 
     private void addNamespace(String name) throws IOException, InterruptedException {
         ip("netns add " + name);
-        namespaces.push(name);
+        names.push(name);
+        var builder =
+                new ProcessBuilder(
+                        program("nsenter"),
+                        "--net=/run/netns/" + name,
+                        "sh",
+                        "-c",
+                        "echo entered; exec cat");
+        var holder = new ChildProcess(builder, null, TIMEOUT, /* keepsInputOpen= */ true) {};
+        holders.put(name, holder);
+        holder.await("entered");
     }
 
     private String namespace(int id) {
@@ -126,9 +139,8 @@ final class ClusterNetwork implements AutoCloseable {
 
     /** Returns the words that run a program in a node's namespace, with the same process id. */
     String[] launcher(int id) {
-        return new String[] {
-            TestTools.program("nsenter").toString(), "--net=/run/netns/" + namespace(id)
-        };
+        long pid = requireNonNull(holders.get(namespace(id))).process().pid();
+        return new String[] {program("nsenter"), "--net=/proc/" + pid + "/ns/net"};
     }
 
     /** Makes a node's loopback port reachable for the test. Call it before {@link #start}. */
@@ -172,11 +184,11 @@ final class ClusterNetwork implements AutoCloseable {
                           timeout server 1h
                         """
                                 + String.join("", forwardings));
-        String haproxy = TestTools.program("haproxy").toString();
-        var builder = new ProcessBuilder(haproxy, "-W", "-db", "-f", config.toString());
+        var builder = new ProcessBuilder(program("haproxy"), "-W", "-db", "-f", config.toString());
         var started = new ChildProcess(builder, directory.resolve("haproxy.log"), TIMEOUT);
         proxy = started;
         started.await("Loading success");
+        deleteNames();
     }
 
     /** Drops all packets on these links until {@link #heal} is called. */
@@ -197,12 +209,19 @@ final class ClusterNetwork implements AutoCloseable {
 
     private void setNeighbour(Link link, String mac) throws IOException, InterruptedException {
         ip(
-                "-n %s neighbour replace %s lladdr %s dev peers nud permanent"
-                        .formatted(namespace(link.from()), address(link.to()), mac));
+                List.of(launcher(link.from())),
+                "neighbour replace %s lladdr %s dev peers nud permanent"
+                        .formatted(address(link.to()), mac));
     }
 
     private static void ip(String arguments) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(List.of(TestTools.program("ip").toString()));
+        ip(List.of(), arguments);
+    }
+
+    private static void ip(List<String> launcher, String arguments)
+            throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(launcher);
+        words.add(program("ip"));
         words.addAll(List.of(arguments.split(" ")));
         try (var ip = new ChildProcess(new ProcessBuilder(words), null, TIMEOUT)) {
             if (ip.exitCode() != 0) {
@@ -211,30 +230,23 @@ final class ClusterNetwork implements AutoCloseable {
         }
     }
 
-    /** Removes the network. The kernel frees each namespace when its last process has ended. */
-    @Override
-    public void close() {
-        remove();
-        Runtime.getRuntime().removeShutdownHook(shutdownHook);
+    private static String program(String name) {
+        return TestTools.program(name).toString();
     }
 
-    private void remove() {
-        ChildProcess running = proxy;
-        if (running != null) {
-            running.close();
+    private void deleteNames() throws IOException, InterruptedException {
+        while (!names.isEmpty()) {
+            ip("netns delete " + names.pop());
         }
-        boolean interrupted = Thread.interrupted();
-        for (String name; (name = namespaces.poll()) != null; ) {
-            try {
-                ip("netns delete " + name);
-            } catch (IOException failed) {
-                System.err.println("Cannot remove a network namespace: " + failed.getMessage());
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
+    }
+
+    /** Removes the network. The kernel frees each namespace when its last process has ended. */
+    @Override
+    public void close() throws IOException, InterruptedException {
+        if (proxy != null) {
+            proxy.close();
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        holders.values().forEach(ChildProcess::close);
+        deleteNames();
     }
 }

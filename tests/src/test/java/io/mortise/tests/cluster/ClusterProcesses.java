@@ -234,21 +234,6 @@ public final class ClusterProcesses implements AutoCloseable {
         return active.get();
     }
 
-    /** Waits until an active node reports that it cannot reach the given node. */
-    void awaitUnreachable(int id) throws InterruptedException {
-        await(
-                "node " + id + " to be reported as unreachable",
-                () -> {
-                    try {
-                        return node(awaitActive())
-                                .command("cluster", "status")
-                                .contains("node " + id + " is unreachable");
-                    } catch (IOException deposedMeanwhile) {
-                        return false;
-                    }
-                });
-    }
-
     /**
      * Waits until a condition holds.
      *

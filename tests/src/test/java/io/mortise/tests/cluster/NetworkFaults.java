@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.cluster;
 
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
+
 import io.mortise.tests.cluster.ClusterNetwork.Link;
 import io.mortise.tests.cluster.History.Fault;
 
@@ -10,6 +13,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The rounds of {@link ClusterFaultsTest} that drop packets between nodes. Clients reach all nodes
@@ -52,24 +57,75 @@ final class NetworkFaults {
 
     /** Drops the packets between a node and all others. */
     void cutOff(int id, String role, Direction direction) throws IOException, InterruptedException {
-        network.cut(links(id, direction));
-        Fault fault =
-                run.recordFault(
-                        "the cut of the links %s %s node %d"
-                                .formatted(direction.preposition, role, id));
-        Thread.sleep(MIN_CUT);
-        cluster.awaitUnreachable(id);
-        awaitProgressAndHeal(fault);
+        String description =
+                "the cut of the links %s %s node %d".formatted(direction.preposition, role, id);
+        cut(id, links(id, direction), description);
     }
 
-    /** Drops the packets between two nodes. The other nodes still reach both. */
+    /**
+     * Drops the packets between two nodes. The third node still reaches both, so any of the three
+     * may be active afterwards.
+     */
     void separate(int active, int follower) throws IOException, InterruptedException {
-        network.cut(List.of(new Link(active, follower), new Link(follower, active)));
-        Fault fault =
-                run.recordFault(
-                        "the cut between active node " + active + " and passive node " + follower);
+        cut(
+                follower,
+                List.of(new Link(active, follower), new Link(follower, active)),
+                "the cut between active node " + active + " and passive node " + follower);
+    }
+
+    /**
+     * Cuts links so that the connections through one node cannot continue. That node must close
+     * them, and all workloads must make progress before the cut is healed.
+     */
+    private void cut(int id, List<Link> links, String description)
+            throws IOException, InterruptedException {
+        CompletableFuture<Long> disconnectedNanos = connectIdleClient(id);
+        run.beginBurst();
+        network.cut(links);
+        Fault fault = run.recordFault(description);
         Thread.sleep(MIN_CUT);
-        awaitProgressAndHeal(fault);
+        cluster.await("node " + id + " to disconnect an idle client", disconnectedNanos::isDone);
+        System.out.printf(
+                "Node %d disconnected an idle client after %.1f s%n",
+                id, (disconnectedNanos.join() - fault.nanos()) / 1e9);
+        run.awaitProgress(fault);
+        network.heal();
+        awaitRecovery(fault);
+    }
+
+    /**
+     * Connects a client without heartbeats, which waits until the node disconnects it. The
+     * workloads cannot check that, because they have their own timeouts and may all be using other
+     * nodes.
+     *
+     * @return completes with the time at which the client is disconnected
+     */
+    private CompletableFuture<Long> connectIdleClient(int id) throws InterruptedException {
+        var disconnectedNanos = new CompletableFuture<Long>();
+        var connected = new AtomicBoolean();
+        Mqtt5BlockingClient client =
+                Mqtt5Client.builder()
+                        .serverHost(ClusterProcesses.HOST)
+                        .serverPort(cluster.node(id).mqttPort())
+                        .addConnectedListener(_ -> connected.set(true))
+                        .addDisconnectedListener(
+                                _ -> {
+                                    if (connected.get()) {
+                                        disconnectedNanos.complete(System.nanoTime());
+                                    }
+                                })
+                        .buildBlocking();
+        cluster.await(
+                "node " + id + " to accept a client",
+                () -> {
+                    try {
+                        client.connectWith().noKeepAlive().send();
+                        return true;
+                    } catch (RuntimeException stillStarting) {
+                        return false;
+                    }
+                });
+        return disconnectedNanos;
     }
 
     /**
@@ -77,6 +133,7 @@ final class NetworkFaults {
      */
     void flap(int active) throws IOException, InterruptedException {
         List<Link> links = links(active, Direction.BOTH);
+        run.beginBurst();
         network.cut(links);
         Fault fault = run.recordFault("the first flap of the links of active node " + active);
         for (int flap = 1; flap < FLAPS; flap++) {
@@ -93,13 +150,6 @@ final class NetworkFaults {
 
     private void pause() throws InterruptedException {
         Thread.sleep(Duration.ofMillis(random.nextInt(MIN_FLAP_MILLIS, MAX_FLAP_MILLIS)));
-    }
-
-    /** A majority is still connected, so all clients must continue during the cut. */
-    private void awaitProgressAndHeal(Fault fault) throws IOException, InterruptedException {
-        run.awaitProgress(fault);
-        network.heal();
-        awaitRecovery(fault);
     }
 
     private void awaitRecovery(Fault fault) throws InterruptedException {

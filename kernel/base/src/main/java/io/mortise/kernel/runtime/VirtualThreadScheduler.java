@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.LongAdder;
  * is using, for all of its users.
  */
 public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
+    private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final Logger LOG = LoggerFactory.getLogger(VirtualThreadScheduler.class);
 
     private final ScheduledThreadPoolExecutor timer;
@@ -119,6 +120,13 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
         }
     }
 
+    /** Lengthens a long period slightly, so that periodic tasks share their wake-ups. */
+    private static long aligned(long periodNanos) {
+        return periodNanos < 4 * GRID_NANOS || periodNanos > Long.MAX_VALUE / 2
+                ? periodNanos
+                : periodNanos + Math.floorMod(-System.nanoTime() - periodNanos, GRID_NANOS);
+    }
+
     /** A delayed or periodic task. */
     private final class Timed implements Registration {
         private final Runnable task;
@@ -150,7 +158,7 @@ public final class VirtualThreadScheduler implements Scheduler, AutoCloseable {
                 task.run();
             } finally {
                 if (periodNanos >= 0 && !cancelled.get()) {
-                    arm(periodNanos);
+                    arm(aligned(periodNanos));
                 }
             }
         }

@@ -238,7 +238,17 @@ final class BrokerLifecycle implements AutoCloseable {
 
     /** See {@link ClusterNode#join}. */
     boolean join(List<Member> members) throws IOException {
-        return member().join(members);
+        if (!member().join(members)) {
+            return false;
+        }
+        // Loading the protocols' classes would take a large part of a failover.
+        Replicator replicator = member().replicator();
+        scheduler.execute(
+                () ->
+                        plugins.preload(
+                                PluginKind.PROTOCOL,
+                                () -> replicator.role() == Replicator.Role.PASSIVE));
+        return true;
     }
 
     private ClusterNode member() {

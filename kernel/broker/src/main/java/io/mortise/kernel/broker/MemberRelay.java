@@ -43,10 +43,10 @@ final class MemberRelay implements AutoCloseable {
     private static final String OWNER = "$listeners";
 
     private static final String NAME = "protocols";
-    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** A listener that could not be opened is tried again after this many checks. */
-    private static final int CHECKS_PER_RETRY = 100;
+    private static final int CHECKS_PER_RETRY = 20;
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);

@@ -241,6 +241,9 @@ public final class ClusterNode implements AutoCloseable {
                         request ->
                                 CompletableFuture.supplyAsync(
                                         () -> replicator.serveCopy(request), scheduler::execute));
+        opened.link()
+                .holdRelayedWhile(
+                        () -> replicator.role() == Role.ACTIVE && !self.ready().getAsBoolean());
         watch(logs, self);
         watching = scheduler.repeat(() -> watch(logs, self), WATCH_NANOS);
         return opened.founded();

@@ -9,7 +9,10 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.wiring.BundleWiring;
 
+import java.net.URL;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A plugin that is loaded from an OSGi bundle. */
 final class BundleUnit implements PluginUnit {
@@ -65,6 +68,24 @@ final class BundleUnit implements PluginUnit {
                             + " cannot be resolved: "
                             + unresolved.getMessage()
                             + "; install a build of the plugin made for this broker");
+        }
+    }
+
+    @Override
+    public void preload(BooleanSupplier wanted) {
+        ClassLoader loader = open();
+        for (URL entry : Collections.list(bundle.findEntries("/", "*.class", true))) {
+            if (!wanted.getAsBoolean()) {
+                return;
+            }
+            String path = entry.getPath();
+            String name = path.substring(1, path.length() - ".class".length()).replace('/', '.');
+            try {
+                // Reflection links a class without initializing it.
+                var _ = Class.forName(name, false, loader).getDeclaredConstructors();
+            } catch (ClassNotFoundException | LinkageError _) {
+                // The class needs an optional library. If the plugin uses it, its start says so.
+            }
         }
     }
 

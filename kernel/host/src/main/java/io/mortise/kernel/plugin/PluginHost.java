@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -211,6 +212,25 @@ public final class PluginHost implements AutoCloseable {
             scheduler.execute(() -> startAtBoot(slot, done));
         }
         done.await();
+    }
+
+    /**
+     * Loads the classes of the enabled plugins of one kind that have not been started. Blocks.
+     *
+     * @param wanted returns false when the plugins are about to be started or closed
+     */
+    public void preload(PluginKind kind, BooleanSupplier wanted) {
+        for (PluginSlot slot : slots.values()) {
+            if (slot.descriptor().kind() == kind
+                    && slot.status().state() == PluginState.INSTALLED
+                    && wanted.getAsBoolean()) {
+                try {
+                    slot.unit().preload(wanted);
+                } catch (RuntimeException failed) {
+                    LOG.debug("Cannot preload {}", slot.descriptor().title(), failed);
+                }
+            }
+        }
     }
 
     /** Returns the descriptors of all plugins, running or not. */

@@ -3,6 +3,7 @@
 package io.mortise.kernel.plugin;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** One version of a plugin and access to its classes. Called under the lock of its slot. */
 interface PluginUnit {
@@ -23,6 +24,14 @@ interface PluginUnit {
      * @throws io.mortise.spi.RefusedException if the bundle cannot be resolved
      */
     ClassLoader open();
+
+    /**
+     * Loads and verifies the plugin's own classes without running any of its code, so that a later
+     * start is quicker. Needs no lock.
+     *
+     * @param wanted returns false when the rest is to be skipped
+     */
+    default void preload(BooleanSupplier wanted) {}
 
     /**
      * Releases the classes so that the loader can be collected. They must not be used afterwards.

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 import javax.net.ssl.SSLContext;
@@ -48,6 +49,11 @@ public final class PeerLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A client waits here while this node starts to serve, since each retry costs a handshake. */
+    private static final long ADMISSION_RETRY_MILLIS = 10;
+
+    private static final int ADMISSION_RETRIES = 200;
 
     /** Answers the requests of other nodes. */
     public interface Responder {
@@ -68,6 +74,8 @@ public final class PeerLink implements AutoCloseable {
 
     /** Null while this node serves no clients. */
     private volatile @Nullable RelayIntake intake;
+
+    private volatile BooleanSupplier starting = () -> false;
 
     private volatile Function<byte[], CompletionStage<byte[]>> administration =
             _ ->
@@ -191,6 +199,11 @@ public final class PeerLink implements AutoCloseable {
         intake = clients;
     }
 
+    /** Sets the condition under which a client that no plugin serves yet waits for one. */
+    public void holdRelayedWhile(BooleanSupplier condition) {
+        starting = condition;
+    }
+
     /** Sets the handler of {@link FrameKind#ADMIN} requests. It must not block. */
     public void serveAdministration(Function<byte[], CompletionStage<byte[]>> handler) {
         administration = handler;
@@ -216,7 +229,7 @@ public final class PeerLink implements AutoCloseable {
                 return;
             }
             if (request.kind() == FrameKind.RELAY) {
-                relay(context, request.payload());
+                relay(context, request.payload(), ADMISSION_RETRIES);
             } else if (request.kind() == FrameKind.ADMIN) {
                 administer(context, request.payload());
             } else if (request.kind() == FrameKind.COPY) {
@@ -268,7 +281,7 @@ public final class PeerLink implements AutoCloseable {
                                     });
         }
 
-        private void relay(ChannelHandlerContext context, byte[] header) {
+        private void relay(ChannelHandlerContext context, byte[] header, int retries) {
             RelayIntake clients = intake;
             try {
                 if (clients == null) {
@@ -285,6 +298,18 @@ public final class PeerLink implements AutoCloseable {
                         refused.refusal().reason() == Reason.NOT_READY
                                 ? Outcome.RETRY
                                 : Outcome.REFUSED;
+                if (outcome == Outcome.RETRY
+                        && retries > 0
+                        && context.channel().isActive()
+                        && starting.getAsBoolean()) {
+                    var _ =
+                            context.executor()
+                                    .schedule(
+                                            () -> relay(context, header, retries - 1),
+                                            ADMISSION_RETRY_MILLIS,
+                                            TimeUnit.MILLISECONDS);
+                    return;
+                }
                 respond(
                         context,
                         FrameKind.RELAY,

@@ -13,6 +13,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -51,6 +52,7 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
     private final @Nullable CheckpointInfo checkpoint;
     private volatile boolean detached;
     private volatile long leaderTerm = -1;
+    private volatile @Nullable RaftLog raftLog;
 
     /** True between the two events that report the leader's first entry, on the applying thread. */
     private boolean becomingLeader;
@@ -71,6 +73,11 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
     /** Stops calling the listener. Ratis applies all committed entries before it closes. */
     void detach() {
         detached = true;
+    }
+
+    /** Called when the server has started. */
+    void started(RaftLog log) {
+        raftLog = log;
     }
 
     void end(String why) {
@@ -145,6 +152,13 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
             RoleInfoProto role, TermIndex first) {
+        RaftLog log = raftLog;
+        if (log != null && log.getLastCommittedIndex() >= first.getIndex()) {
+            // A leader can lose track of a follower after an error. Ratis answers its next
+            // notification with the snapshot index, from which the leader then continues.
+            log.updateSnapshotIndex(log.getLastCommittedIndex());
+            return CompletableFuture.completedFuture(null);
+        }
         String why =
                 "its Raft log ends before entry "
                         + first.getIndex()

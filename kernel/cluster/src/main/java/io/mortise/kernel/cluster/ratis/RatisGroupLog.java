@@ -96,7 +96,10 @@ public final class RatisGroupLog implements GroupLog {
     private long stalledNanos;
 
     private record Running(
-            RaftServer server, RaftServer.Division division, ListenerStateMachine machine) {}
+            RaftServer server,
+            RaftServer.Division division,
+            ListenerStateMachine machine,
+            PeerConnections connections) {}
 
     /**
      * Creates the log without starting it.
@@ -157,9 +160,15 @@ public final class RatisGroupLog implements GroupLog {
         try {
             server = newServer(machine, formatted);
             RaftServer.Division division = server.getDivision(groupId);
-            running = new Running(server, division, machine);
+            running =
+                    new Running(
+                            server,
+                            division,
+                            machine,
+                            new PeerConnections(division, silenceMillis()));
             requireEntriesAfter(applied);
             server.start();
+            machine.started(division.getRaftLog());
             termFile.save(division.getInfo().getCurrentTerm());
             TermIndex last = division.getRaftLog().getLastEntryTermIndex();
             if (last != null && last.getIndex() < applied.index()) {
@@ -185,7 +194,21 @@ public final class RatisGroupLog implements GroupLog {
         tasks =
                 List.of(
                         scheduler.repeat(this::watch, WATCH_NANOS),
-                        scheduler.repeat(this::saveTerm, WATCH_NANOS));
+                        scheduler.repeat(this::saveTerm, 2 * WATCH_NANOS),
+                        scheduler.repeat(
+                                this::dropSilentConnections,
+                                TimeUnit.MILLISECONDS.toNanos(silenceMillis())));
+    }
+
+    private long silenceMillis() {
+        return 4L * electionTimeoutMillis;
+    }
+
+    private void dropSilentConnections() {
+        Running now = running;
+        if (now != null) {
+            now.connections().dropSilent();
+        }
     }
 
     private RaftServer newServer(ListenerStateMachine machine, boolean formatted)
@@ -438,6 +461,7 @@ public final class RatisGroupLog implements GroupLog {
         tasks.forEach(Registration::close);
         if (now != null) {
             now.machine().detach();
+            now.connections().dropAll();
             now.server().close();
         }
     }

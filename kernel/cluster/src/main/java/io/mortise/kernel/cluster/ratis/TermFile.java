@@ -21,8 +21,7 @@ import java.nio.charset.StandardCharsets;
  * <p>Ratis 3.3.0 replaces that record with an empty file if the disk is full during an election.
  * The member must then neither vote twice in a term nor return to an earlier one, so it continues
  * far beyond the term in this file, as if it had voted for itself there. That is safe unless it
- * took part in {@link #MARGIN} elections without saving this file, which it tries several times a
- * second.
+ * took part in {@link #MARGIN} elections without saving this file, which it tries twice a second.
  *
  * <p>The file also shows that the member has had a Raft log. Thread-safe; may block.
  */

@@ -66,7 +66,7 @@ public final class ReplicaCopy implements AutoCloseable {
     private int sourceId = NO_SOURCE;
     private @Nullable CopyPass pass;
     private long previousPassBytes = Long.MAX_VALUE;
-    private long advancedNanos;
+    private long waitingSinceNanos;
     private long reportedNanos;
 
     /**
@@ -93,8 +93,8 @@ public final class ReplicaCopy implements AutoCloseable {
         this.clock = clock;
         this.scheduler = scheduler;
         this.outcome = outcome;
-        this.advancedNanos = clock.nanoTime();
-        this.reportedNanos = advancedNanos;
+        this.waitingSinceNanos = clock.nanoTime();
+        this.reportedNanos = waitingSinceNanos;
     }
 
     void start() {
@@ -135,7 +135,7 @@ public final class ReplicaCopy implements AutoCloseable {
                             + refused.refusal().message();
             progress = (pass == null ? "it" : pass.describe() + ", and") + " is waiting: " + why;
             if (refused.refusal().reason() == Reason.CORRUPT
-                    || clock.nanoTime() - advancedNanos > options.sourceTimeoutNanos()) {
+                    || clock.nanoTime() - waitingSinceNanos > options.sourceTimeoutNanos()) {
                 changeSource(why);
             }
             return RETRY_NANOS;
@@ -150,15 +150,17 @@ public final class ReplicaCopy implements AutoCloseable {
         if (!replicas.isDeleting() && running.step()) {
             endPass(running);
         }
-        advancedNanos = clock.nanoTime();
+        long nowNanos = clock.nanoTime();
         progress = running.describe();
-        if (advancedNanos - reportedNanos >= REPORT_NANOS) {
-            reportedNanos = advancedNanos;
+        if (nowNanos - reportedNanos >= REPORT_NANOS) {
+            reportedNanos = nowNanos;
             LOG.info("This node has copied {}", progress);
         }
         long dueNanos =
                 (running.bytes() - bytesBefore) * 1_000_000_000 / options.copyBytesPerSecond();
-        return dueNanos - (advancedNanos - startNanos);
+        long delayNanos = Math.max(0, dueNanos - (nowNanos - startNanos));
+        waitingSinceNanos = nowNanos + delayNanos;
+        return delayNanos;
     }
 
     private CopyPass beginPass() throws IOException {
@@ -199,7 +201,7 @@ public final class ReplicaCopy implements AutoCloseable {
         closePass();
         failedSources.add(sourceId);
         sourceId = nextSource();
-        advancedNanos = clock.nanoTime();
+        waitingSinceNanos = clock.nanoTime();
         if (sourceId == NO_SOURCE) {
             end("it cannot copy what it lacks: " + why);
         } else {

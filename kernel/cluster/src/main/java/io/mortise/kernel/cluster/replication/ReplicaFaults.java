@@ -52,6 +52,9 @@ public final class ReplicaFaults {
             if (replica != null && (range.to() < 0 || replica.committed().start() < range.to())) {
                 return replica + ": " + range;
             }
+            if (replica != null) {
+                ranges.remove(entry.getKey(), range);
+            }
         }
         return null;
     }

@@ -209,7 +209,7 @@ public final class Replicator implements Replication, AutoCloseable {
             // Separate tasks, so that a hanging disk does not suspend the timeouts.
             tasks =
                     List.of(
-                            scheduler.repeat(this::checkTimeouts, TICK_NANOS),
+                            scheduler.repeat(this::checkTimeouts, 5 * TICK_NANOS),
                             scheduler.repeat(this::checkpoint, TICK_NANOS));
         }
     }

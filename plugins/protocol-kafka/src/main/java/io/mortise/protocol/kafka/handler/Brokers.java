@@ -7,7 +7,9 @@ import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.spi.broker.Broker;
 
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Selects the endpoint of a node to advertise to a client, on the listener through which the client
@@ -45,6 +47,19 @@ final class Brokers {
                                 node.id() == self
                                         || node.endpoints().stream()
                                                 .anyMatch(it -> it.listener().equals(listener)))
+                .toList();
+    }
+
+    /**
+     * Returns one of the {@link #advertised} nodes for each address, and this node for its own.
+     * Behind a load balancer all nodes have the same. librdkafka treats those as one broker with
+     * the last id, and would never find the leader.
+     */
+    static List<Broker.Node> distinct(KafkaConnection connection, Broker broker) {
+        Broker.Node self = broker.self();
+        Set<Broker.Endpoint> taken = new HashSet<>(Set.of(endpoint(connection, self)));
+        return advertised(connection, broker).stream()
+                .filter(node -> node.id() == self.id() || taken.add(endpoint(connection, node)))
                 .toList();
     }
 

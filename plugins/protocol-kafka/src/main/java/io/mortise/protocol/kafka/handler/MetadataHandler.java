@@ -94,7 +94,7 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         List<MetadataRequestTopic> asked = request.message().topics();
         return request.version() >= NULL_IS_ALL && asked != null && asked.isEmpty()
                 ? List.of(services.broker().self())
-                : Brokers.advertised(request.connection(), services.broker());
+                : Brokers.distinct(request.connection(), services.broker());
     }
 
     private void addTopics(Request<MetadataRequestData> request, MetadataResponseData response) {

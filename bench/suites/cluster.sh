@@ -15,6 +15,7 @@ kafka_topics() { bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.t
 
 started() { # SIDE NODE PID
     pids+=("$3")
+    disown "$3" 2> /dev/null || true # Otherwise the shell reports each kill.
     node_pids[$1$2]=$3
     cluster_pids[$1]=${node_pids[${1}0]:-},${node_pids[${1}1]:-},${node_pids[${1}2]:-}
 }
@@ -100,6 +101,11 @@ leader_of() { # SIDE
     exit 1
 }
 
+window() { # SIDE SIZE WINDOW LINGER_MS WARMUP_SECONDS
+    "$JAVA" -XX:+UseSerialGC -Xms512m -Xmx512m "${jvm_flags[@]}" -cp "$class_path" io.mortise.bench.KafkaWindow --topic=bench \
+        "--bootstrap=${cluster_servers[$1]}" "--pids=${cluster_pids[$1]}" "--size=$2" "--window=$3" "--linger=$4" "--warmup=$5" "--seconds=${SECONDS_EACH:-6}"
+}
+
 cluster_throughput() {
     local side load i line
     node_heap="-Xms1g -Xmx1g"
@@ -169,8 +175,9 @@ signal_rounds() { # TITLE SIDE SIGNAL ROUNDS NODE-OR-"leader" CLIENT...
     exec {to}>&-
     wait "$clients_PID" || true
     for client in "${@%%=*}"; do
-        printf '%-44s %-9s %6s %9s %9s\n' "$title" "$client" "$rounds" "$(of "$results" "$client")" \
-            "$(grep -oE "\b$client=[0-9]+" "$results" | cut -d= -f2 | sort -n | tail -n 1)"
+        grep -oE "\b$client=[0-9]+" "$results" | cut -d= -f2 | sort -n | awk -v title="$title" -v client="$client" '
+            {ms[NR] = $1}
+            END {printf "%-44s %-9s %6d %9d %9d\n", title, client, NR, (ms[int((NR + 1) / 2)] + ms[int(NR / 2) + 1]) / 2, ms[NR]}'
     done
 }
 

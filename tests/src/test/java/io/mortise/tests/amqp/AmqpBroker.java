@@ -10,6 +10,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class AmqpBroker implements AutoCloseable {
 
     /** Starts on new or earlier data. */
     static AmqpBroker start(Path data) throws IOException, InterruptedException {
-        return new AmqpBroker(builder(data).start());
+        return new AmqpBroker(PassiveEntry.start(builder(data)));
     }
 
     /** The same, for who wants more. */
@@ -37,16 +38,16 @@ final class AmqpBroker implements AutoCloseable {
 
     static AmqpBroker start(EmbeddedBroker.Builder wanted)
             throws IOException, InterruptedException {
-        return new AmqpBroker(wanted.start());
+        return new AmqpBroker(PassiveEntry.start(wanted));
     }
 
     /** The same, where users may be added. */
     static AmqpBroker startWithUsers(Path data) throws IOException, InterruptedException {
         return new AmqpBroker(
-                EmbeddedBroker.builder(data)
-                        .config(QuickPasswords.CONFIG)
-                        .plugins("protocol-amqp", "auth-builtin", "storage-segment")
-                        .start());
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(QuickPasswords.CONFIG)
+                                .plugins("protocol-amqp", "auth-builtin", "storage-segment")));
     }
 
     /** The whole broker. */

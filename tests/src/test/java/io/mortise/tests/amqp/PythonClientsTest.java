@@ -3,6 +3,7 @@
 package io.mortise.tests.amqp;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,7 +46,8 @@ class PythonClientsTest {
             program.await("(?m)^stop the broker$");
         }
         try (program;
-                EmbeddedBroker _ = AmqpBroker.builder(data).port("amqp", port).start()) {
+                EmbeddedBroker _ =
+                        PassiveEntry.start(AmqpBroker.builder(data).port("amqp", port))) {
             program.succeeds();
         }
     }

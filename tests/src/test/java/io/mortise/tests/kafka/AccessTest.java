@@ -12,6 +12,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -79,11 +80,11 @@ class AccessTest {
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         broker =
-                EmbeddedBroker.builder(data)
-                        .config(QuickPasswords.CONFIG)
-                        .plugins("protocol-kafka", "storage-segment", "auth-builtin")
-                        .users(UsersFile.read("users.yaml", USERS))
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(QuickPasswords.CONFIG)
+                                .plugins("protocol-kafka", "storage-segment", "auth-builtin")
+                                .users(UsersFile.read("users.yaml", USERS)));
         try (Admin root = Admin.create(login("root", "of-all"))) {
             root.createTopics(
                             List.of(

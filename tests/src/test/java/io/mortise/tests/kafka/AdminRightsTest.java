@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -69,11 +70,11 @@ class AdminRightsTest {
     void start(@TempDir Path directory) throws Exception {
         data = directory;
         broker =
-                EmbeddedBroker.builder(data)
-                        .config(QuickPasswords.CONFIG)
-                        .plugins("protocol-kafka", "storage-segment", "auth-builtin")
-                        .users(UsersFile.read("users.yaml", USERS))
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(QuickPasswords.CONFIG)
+                                .plugins("protocol-kafka", "storage-segment", "auth-builtin")
+                                .users(UsersFile.read("users.yaml", USERS)));
         root = login("root");
         alice = login("alice");
         root.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();

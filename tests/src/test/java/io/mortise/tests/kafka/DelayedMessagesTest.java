@@ -17,6 +17,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -59,14 +60,14 @@ final class DelayedMessagesTest {
     @BeforeEach
     void start() throws Exception {
         broker =
-                EmbeddedBroker.builder(data)
-                        .config("heldMessages: {maxPerTopic: 200}")
-                        .plugins(
-                                "storage-segment",
-                                "protocol-kafka",
-                                "protocol-mqtt",
-                                "protocol-amqp")
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config("heldMessages: {maxPerTopic: 200}")
+                                .plugins(
+                                        "storage-segment",
+                                        "protocol-kafka",
+                                        "protocol-mqtt",
+                                        "protocol-amqp"));
     }
 
     @AfterEach

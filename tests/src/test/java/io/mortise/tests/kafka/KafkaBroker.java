@@ -3,6 +3,7 @@
 package io.mortise.tests.kafka;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -30,10 +31,10 @@ final class KafkaBroker implements AutoCloseable {
 
     KafkaBroker(Path data, String config) throws IOException, InterruptedException {
         broker =
-                EmbeddedBroker.builder(data)
-                        .config(config)
-                        .plugins("storage-segment", "storage-memory", "protocol-kafka")
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(config)
+                                .plugins("storage-segment", "storage-memory", "protocol-kafka"));
     }
 
     /** Takes one that is configured otherwise. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.mqtt.LeakWatch;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -126,11 +127,11 @@ class MutatedRequestsTest {
                 """
                         .formatted(IDLE_MILLIS);
         return new KafkaBroker(
-                EmbeddedBroker.builder(data)
-                        .plugins("storage-segment", "protocol-kafka", "auth-builtin")
-                        .config(config)
-                        .users(UsersFile.read("users.yaml", rules))
-                        .start());
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .plugins("storage-segment", "protocol-kafka", "auth-builtin")
+                                .config(config)
+                                .users(UsersFile.read("users.yaml", rules))));
     }
 
     private void besideOthers(KafkaBroker broker, Admin admin, List<ApiVersion> apis, int count)

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Metric;
@@ -47,17 +48,17 @@ final class SecuredBroker implements AutoCloseable {
         var plugins = Stream.of("storage-segment", "protocol-kafka", "auth-builtin");
         this.data = data;
         this.broker =
-                EmbeddedBroker.builder(data)
-                        .plugins(
-                                Stream.concat(plugins, Stream.of(morePlugins))
-                                        .toArray(String[]::new))
-                        .config(
-                                "security: {anonymous: false}\n"
-                                        + "plugins:\n"
-                                        + "  auth-builtin: {iterations: 10000}\n"
-                                        + config)
-                        .users(UsersFile.read("users.yaml", users))
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .plugins(
+                                        Stream.concat(plugins, Stream.of(morePlugins))
+                                                .toArray(String[]::new))
+                                .config(
+                                        "security: {anonymous: false}\n"
+                                                + "plugins:\n"
+                                                + "  auth-builtin: {iterations: 10000}\n"
+                                                + config)
+                                .users(UsersFile.read("users.yaml", users)));
     }
 
     int port(String listener) {

@@ -20,6 +20,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -68,10 +69,10 @@ class ShareGroupsTest {
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         broker =
-                EmbeddedBroker.builder(data)
-                        .config(ShareClients.CONFIG)
-                        .plugins("storage-segment", "protocol-kafka", "protocol-mqtt")
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(ShareClients.CONFIG)
+                                .plugins("storage-segment", "protocol-kafka", "protocol-mqtt"));
         clients = new ShareClients(broker.port("kafka"));
     }
 
@@ -349,10 +350,10 @@ class ShareGroupsTest {
         List<String> warnings = new CopyOnWriteArrayList<>();
         logger.setFilter(record -> warnings.add(record.getMessage()));
         try (var fresh =
-                        EmbeddedBroker.builder(data)
-                                .config(ShareClients.CONFIG)
-                                .plugins("storage-segment", "protocol-kafka")
-                                .start();
+                        PassiveEntry.start(
+                                EmbeddedBroker.builder(data)
+                                        .config(ShareClients.CONFIG)
+                                        .plugins("storage-segment", "protocol-kafka"));
                 var own = new ShareClients(fresh.port("kafka"))) {
             own.prepare("explicit", 1, "share.isolation.level=read_committed");
             own.prepare("implicit", 2);

@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -75,11 +76,15 @@ class ShareSessionsTest {
     void start(@TempDir Path data) throws Exception {
         String limits = "    group.share.max.size: 4\n    group.share.max.share.sessions: 4\n";
         broker =
-                EmbeddedBroker.builder(data)
-                        .config(ShareClients.CONFIG + limits + "  " + QuickPasswords.SETTING)
-                        .plugins("storage-segment", "protocol-kafka", "auth-builtin")
-                        .users(UsersFile.read("users.yaml", RULES))
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(
+                                        ShareClients.CONFIG
+                                                + limits
+                                                + "  "
+                                                + QuickPasswords.SETTING)
+                                .plugins("storage-segment", "protocol-kafka", "auth-builtin")
+                                .users(UsersFile.read("users.yaml", RULES)));
         clients = new ShareClients(broker.port("kafka"));
     }
 

@@ -14,6 +14,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.testing.SimulatedFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.common.TopicPartition;
@@ -53,16 +54,17 @@ class TransactionDiskFailureTest {
 
     private void start() throws Exception {
         broker =
-                EmbeddedBroker.builder(data)
-                        .config(CONFIG)
-                        .plugins("storage-segment", "protocol-kafka")
-                        .aroundLogs(
-                                (_, files) ->
-                                        files instanceof DiskFileLayer it
-                                                        && it.root().endsWith("logs/segment")
-                                                ? disk
-                                                : files)
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(CONFIG)
+                                .plugins("storage-segment", "protocol-kafka")
+                                .aroundLogs(
+                                        (_, files) ->
+                                                files instanceof DiskFileLayer it
+                                                                && it.root()
+                                                                        .endsWith("logs/segment")
+                                                        ? disk
+                                                        : files));
         clients = new TransactionClients("127.0.0.1:" + broker.port("kafka"));
     }
 

@@ -17,6 +17,7 @@ import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 import io.netty.buffer.Unpooled;
 
@@ -81,11 +82,11 @@ class TransactionToolTest {
     @BeforeAll
     void start(@TempDir Path home) throws Exception {
         broker =
-                EmbeddedBroker.builder(home.resolve("data"))
-                        .config(QuickPasswords.CONFIG)
-                        .plugins("protocol-kafka", "storage-segment", "auth-builtin")
-                        .users(UsersFile.read("users.yaml", USERS))
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(home.resolve("data"))
+                                .config(QuickPasswords.CONFIG)
+                                .plugins("protocol-kafka", "storage-segment", "auth-builtin")
+                                .users(UsersFile.read("users.yaml", USERS)));
         root = login("root", "of-all");
         rootSettings =
                 Files.write(

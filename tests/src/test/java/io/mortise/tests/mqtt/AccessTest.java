@@ -36,6 +36,7 @@ import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
@@ -82,11 +83,11 @@ class AccessTest {
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
         broker =
-                EmbeddedBroker.builder(data)
-                        .config(QuickPasswords.CONFIG)
-                        .plugins("protocol-mqtt", "storage-segment", "auth-builtin")
-                        .users(users())
-                        .start();
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data)
+                                .config(QuickPasswords.CONFIG)
+                                .plugins("protocol-mqtt", "storage-segment", "auth-builtin")
+                                .users(users()));
         port = broker.port("mqtt");
         root = login("root", "of-all");
     }

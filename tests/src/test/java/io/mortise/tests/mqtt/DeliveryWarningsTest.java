@@ -10,6 +10,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +34,9 @@ class DeliveryWarningsTest {
     @BeforeEach
     void start(@TempDir Path data) throws Exception {
         loggers.forEach(it -> it.setFilter(record -> warnings.add(record.getMessage())));
-        broker = EmbeddedBroker.builder(data).plugins("protocol-mqtt", "storage-segment").start();
+        broker =
+                PassiveEntry.start(
+                        EmbeddedBroker.builder(data).plugins("protocol-mqtt", "storage-segment"));
     }
 
     @AfterEach

@@ -5,6 +5,7 @@ package io.mortise.tests.mqtt;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration.Health;
 import io.mortise.spi.broker.Broker;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class MqttBroker implements AutoCloseable {
         EmbeddedBroker.Builder builder =
                 EmbeddedBroker.builder(data)
                         .plugins("protocol-mqtt", "protocol-kafka", "storage-segment");
-        return new MqttBroker((yaml.isEmpty() ? builder : builder.config(yaml)).start());
+        return new MqttBroker(PassiveEntry.start(yaml.isEmpty() ? builder : builder.config(yaml)));
     }
 
     int mqttPort() {

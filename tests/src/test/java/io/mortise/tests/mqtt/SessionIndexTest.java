@@ -9,6 +9,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.RefusedException;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class SessionIndexTest {
 
     private static EmbeddedBroker start(Path data, String config, String... plugins)
             throws Exception {
-        return EmbeddedBroker.builder(data).config(config).plugins(plugins).start();
+        return PassiveEntry.start(EmbeddedBroker.builder(data).config(config).plugins(plugins));
     }
 
     private EmbeddedBroker start(String config) throws Exception {

@@ -4,15 +4,21 @@ package io.mortise.tests.outside;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.PluginState;
+import io.mortise.spi.TenantId;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.distribution.Shipped;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +51,33 @@ class StrangersPluginsTest {
             }
             assertThat(broker.port("my-lines")).isPositive();
             StoredTopic.check(broker, "my-storage");
+        }
+        publishThroughAPassiveNode(jars.get(2));
+    }
+
+    /** A passive node relays a protocol that it does not run. */
+    private void publishThroughAPassiveNode(Path protocol) throws Exception {
+        Path bundles = Files.createDirectory(folder.resolve("bundles"));
+        Files.copy(protocol, bundles.resolve(protocol.getFileName()));
+        try (var shipped =
+                Files.newDirectoryStream(
+                        Shipped.home().resolve("plugins"), "*-storage-segment-*.jar")) {
+            for (Path jar : shipped) {
+                Files.copy(jar, bundles.resolve(jar.getFileName()));
+            }
+        }
+        try (EmbeddedBroker active =
+                        PassiveEntry.startInCluster(
+                                EmbeddedBroker.builder(folder.resolve("member"))
+                                        .bundles(bundles)
+                                        .config("listeners: {my-lines: {maxConnections: 10}}"));
+                var client =
+                        new Socket(InetAddress.getLoopbackAddress(), active.port("my-lines"))) {
+            client.setSoTimeout(60_000);
+            client.getOutputStream().write("greetings hello\n".getBytes(UTF_8));
+
+            assertThat(client.getInputStream().readNBytes(2)).asString(UTF_8).isEqualTo("OK");
+            assertThat(active.broker().topics().find(TenantId.DEFAULT, "greetings")).isNotNull();
         }
     }
 

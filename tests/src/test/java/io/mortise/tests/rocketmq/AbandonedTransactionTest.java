@@ -11,6 +11,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mortise.tests.cluster.PassiveEntry;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -34,7 +36,8 @@ class AbandonedTransactionTest {
     @Test
     void holdsBackPullsAndStreamsUntilItsTimeOut(@TempDir Path data) throws Exception {
         try (var broker =
-                        RocketBroker.builder(data, "", "protocol-kafka", "protocol-amqp").start();
+                        PassiveEntry.start(
+                                RocketBroker.builder(data, "", "protocol-kafka", "protocol-amqp"));
                 var clients = new RocketClients(RocketBroker.address(broker))) {
             String kafka = "127.0.0.1:" + broker.port("kafka");
             var amqp = new ConnectionFactory();

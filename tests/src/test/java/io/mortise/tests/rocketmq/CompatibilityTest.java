@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.spi.TenantId;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -71,7 +72,7 @@ class CompatibilityTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        broker = RocketBroker.builder(data, RocketBroker.QUICK).start();
+        broker = PassiveEntry.start(RocketBroker.builder(data, RocketBroker.QUICK));
         clients = new RocketClients(address());
         producer = clients.producer();
         admin = new DefaultMQAdminExt(RocketClients.TIMEOUT_MILLIS);
@@ -224,16 +225,16 @@ class CompatibilityTest {
             throws Exception {
         int port = RealRocketMq.freePort();
         try (var other =
-                RocketBroker.builder(data, "")
-                        .port("rocketmq", port)
-                        .port("rocketmq-grpc", port - 2)
-                        .start()) {
+                PassiveEntry.start(
+                        RocketBroker.builder(data, "")
+                                .port("rocketmq", port)
+                                .port("rocketmq-grpc", port - 2))) {
             assertThat(other.port("rocketmq-grpc")).isEqualTo(port - 2);
         }
         try (var _ =
-                        RocketBroker.builder(data, "vipChannelEnabled: false")
-                                .port("rocketmq", port)
-                                .start();
+                        PassiveEntry.start(
+                                RocketBroker.builder(data, "vipChannelEnabled: false")
+                                        .port("rocketmq", port));
                 var wire = new WireClient(port - 2)) {
             assertThatThrownBy(() -> wire.call(106, "", "")).isInstanceOf(ConnectException.class);
         }
@@ -243,7 +244,7 @@ class CompatibilityTest {
     void popContinuesAfterWhatTheGroupHasPulledMeanwhile(@TempDir Path data) throws Exception {
         String pop = "consumerGroup=g topic=t maxMsgNums=1 invisibleTime=600000 pollTime=30000";
         for (int life = 0; life < 3; life++) {
-            try (var own = RocketBroker.builder(data, "").start();
+            try (var own = PassiveEntry.start(RocketBroker.builder(data, ""));
                     var wire = new WireClient(own.port("rocketmq"))) {
                 wire.call(310, "a=p b=t e=0", "m" + life);
                 if (life == 1) {

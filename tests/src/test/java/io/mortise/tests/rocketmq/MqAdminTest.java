@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -32,7 +33,7 @@ class MqAdminTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        broker = RocketBroker.builder(data, "").start();
+        broker = PassiveEntry.start(RocketBroker.builder(data, ""));
         clients = new RocketClients(RocketBroker.address(broker));
     }
 

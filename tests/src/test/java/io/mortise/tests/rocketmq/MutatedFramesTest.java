@@ -5,6 +5,7 @@ package io.mortise.tests.rocketmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -71,10 +72,10 @@ class MutatedFramesTest {
         long seed = Long.getLong("mortise.seed", System.nanoTime());
         var random = new Random(seed);
         try (EmbeddedBroker broker =
-                        RocketBroker.builder(
+                        PassiveEntry.start(
+                                RocketBroker.builder(
                                         data,
-                                        "autoCreateTopicEnable: false, maxSubscriptionGroups: 50")
-                                .start();
+                                        "autoCreateTopicEnable: false, maxSubscriptionGroups: 50"));
                 var bystander = new WireClient(broker.port("rocketmq"));
                 var errors = new LoggedErrors()) {
             assertThat(bystander.call(17, FIELDS, "").getCode()).isZero();

@@ -24,6 +24,7 @@ import com.rabbitmq.client.Delivery;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -77,13 +78,13 @@ class OtherProtocolsTest {
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
         broker =
-                RocketBroker.builder(
+                PassiveEntry.start(
+                        RocketBroker.builder(
                                 data,
                                 RocketBroker.QUICK + ", topicAliases: 'bills=com.example.bills'",
                                 "protocol-kafka",
                                 "protocol-mqtt",
-                                "protocol-amqp")
-                        .start();
+                                "protocol-amqp"));
         clients = new RocketClients(RocketBroker.address(broker));
     }
 

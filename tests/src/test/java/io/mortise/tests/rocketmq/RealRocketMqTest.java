@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -93,7 +94,8 @@ class RealRocketMqTest {
 
     @Test
     void mqadminPrintsTheSame(@TempDir Path data) throws Exception {
-        try (EmbeddedBroker broker = RocketBroker.builder(data, "brokerName: broker-a").start()) {
+        try (EmbeddedBroker broker =
+                PassiveEntry.start(RocketBroker.builder(data, "brokerName: broker-a"))) {
             Map<String, List<String>> ours = new Session(RocketBroker.address(broker)).run();
             Map<String, List<String>> theirs = new Session(rocketMq.address()).run();
             SoftAssertions.assertSoftly(

@@ -3,6 +3,7 @@
 package io.mortise.tests.rocketmq;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -53,9 +54,9 @@ class RemotingClientsTest {
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
         broker =
-                RocketBroker.builder(data, RocketBroker.QUICK)
-                        .port("rocketmq", RealRocketMq.freePort())
-                        .start();
+                PassiveEntry.start(
+                        RocketBroker.builder(data, RocketBroker.QUICK)
+                                .port("rocketmq", RealRocketMq.freePort()));
         String address = RocketBroker.address(broker);
         threads = Executors.newFixedThreadPool(6);
         for (String name : APPLICATIONS) {

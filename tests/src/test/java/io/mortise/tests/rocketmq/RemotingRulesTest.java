@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
@@ -45,7 +46,7 @@ class RemotingRulesTest {
 
     @Test
     void timersAreRecalledUntilTheyAreDue() throws Exception {
-        try (EmbeddedBroker broker = RocketBroker.builder(data, "").start();
+        try (EmbeddedBroker broker = PassiveEntry.start(RocketBroker.builder(data, ""));
                 var clients = new RocketClients(RocketBroker.address(broker))) {
             DefaultMQProducer producer = clients.producer();
             Message recalled = message("t", "recalled");
@@ -71,7 +72,7 @@ class RemotingRulesTest {
 
     @Test
     void offsetsSettingsAndOldMessagesOutliveARestart() throws Exception {
-        try (EmbeddedBroker broker = RocketBroker.builder(data, "").start();
+        try (EmbeddedBroker broker = PassiveEntry.start(RocketBroker.builder(data, ""));
                 var wire = new WireClient(broker.port("rocketmq"))) {
             for (int i = 0; i < 100; i++) {
                 assertThat(wire.call(10, "producerGroup=p topic=t queueId=0", "m" + i).getCode())
@@ -86,11 +87,11 @@ class RemotingRulesTest {
             wire.call(100, "namespace=n key=k value=v", "");
         }
         try (EmbeddedBroker broker =
-                        RocketBroker.builder(
+                        PassiveEntry.start(
+                                RocketBroker.builder(
                                         data,
                                         "autoCreateTopicEnable: false, autoCreateSubscriptionGroup:"
-                                                + " false")
-                                .start();
+                                                + " false"));
                 var wire = new WireClient(broker.port("rocketmq"))) {
             assertThat(wire.call(14, PULL.strip(), "").getExtFields()).containsEntry("offset", "7");
             List<String> read = new ArrayList<>();
@@ -150,7 +151,8 @@ class RemotingRulesTest {
 
     @Test
     void theFirstDecisionStandsAndDeadLettersDoNotWait() throws Exception {
-        try (EmbeddedBroker broker = RocketBroker.builder(data, RocketBroker.QUICK).start();
+        try (EmbeddedBroker broker =
+                        PassiveEntry.start(RocketBroker.builder(data, RocketBroker.QUICK));
                 var wire = new WireClient(broker.port("rocketmq"))) {
             String half = "a=p b=t e=0 i=TRAN_MSG\1true\2PGROUP\1p\2";
             wire.call(310, half + "CHECK_IMMUNITY_TIME_IN_SECONDS\0013600", "immune");
@@ -181,7 +183,7 @@ class RemotingRulesTest {
 
     @Test
     void aConsumerThatReadsNothingIsPausedAndLosesNoAnswer() throws Exception {
-        try (EmbeddedBroker broker = RocketBroker.builder(data, "").start();
+        try (EmbeddedBroker broker = PassiveEntry.start(RocketBroker.builder(data, ""));
                 var slow = new WireClient(broker.port("rocketmq"));
                 var other = new WireClient(broker.port("rocketmq"))) {
             other.call(310, "a=p b=t e=0", "x".repeat(200_000));
@@ -199,7 +201,7 @@ class RemotingRulesTest {
 
     @Test
     void sendsWaitInOrderWhileTheLogIsFull() throws Exception {
-        try (EmbeddedBroker broker = RocketBroker.builder(data, "").start();
+        try (EmbeddedBroker broker = PassiveEntry.start(RocketBroker.builder(data, ""));
                 var wire = new WireClient(broker.port("rocketmq"))) {
             // Together more than may wait for the disk; the first ones wait for the topic, too.
             String body = "x".repeat(1 << 20);
@@ -232,9 +234,9 @@ class RemotingRulesTest {
         }
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 EmbeddedBroker broker =
-                        RocketBroker.builder(data, "")
-                                .port("rocketmq", taken.getLocalPort())
-                                .start()) {
+                        PassiveEntry.start(
+                                RocketBroker.builder(data, "")
+                                        .port("rocketmq", taken.getLocalPort()))) {
             assertThat(broker.plugins().status("protocol-rocketmq").reason())
                     .contains(Integer.toString(taken.getLocalPort()));
         }
@@ -247,8 +249,9 @@ class RemotingRulesTest {
     @Test
     void locksResetsAndLimits() throws Exception {
         try (EmbeddedBroker broker =
-                        RocketBroker.builder(data, "maxMessageSize: 100, maxSubscriptionGroups: 1")
-                                .start();
+                        PassiveEntry.start(
+                                RocketBroker.builder(
+                                        data, "maxMessageSize: 100, maxSubscriptionGroups: 1"));
                 var wire = new WireClient(broker.port("rocketmq"))) {
             wire.call(310, "a=p b=t e=0", "x");
             String lock =
@@ -319,7 +322,7 @@ class RemotingRulesTest {
                         Path.of(
                                 System.getProperty("mortise.root"),
                                 "docs/conformance/rocketmq.md"));
-        try (EmbeddedBroker broker = RocketBroker.builder(data, "").start();
+        try (EmbeddedBroker broker = PassiveEntry.start(RocketBroker.builder(data, ""));
                 var wire = new WireClient(broker.port("rocketmq"))) {
             for (var field : RequestCode.class.getFields()) {
                 int code = field.getInt(null);

@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -45,11 +46,11 @@ class ReportedFaultsTest {
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
         broker =
-                RocketBroker.builder(
+                PassiveEntry.start(
+                        RocketBroker.builder(
                                 data,
                                 "transactionTimeOut: 50, transactionCheckInterval: 50,"
-                                        + " transactionCheckMax: 10000")
-                        .start();
+                                        + " transactionCheckMax: 10000"));
         clients = new RocketClients(RocketBroker.address(broker));
         producer = clients.producer();
     }

@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -50,15 +51,16 @@ class SignaturesTest {
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
         broker =
-                RocketBroker.builder(data, "", "auth-builtin")
-                        .config(
-                                "security: {anonymous: false}\nplugins: {protocol-rocketmq: {"
-                                        + RocketBroker.QUICK
-                                        + "}, "
-                                        + QuickPasswords.SETTING
-                                        + "}")
-                        .users(UsersFile.read("users.yaml", USERS))
-                        .start();
+                PassiveEntry.start(
+                        RocketBroker.builder(data, "", "auth-builtin")
+                                .config(
+                                        "security: {anonymous: false}\n"
+                                                + "plugins: {protocol-rocketmq: {"
+                                                + RocketBroker.QUICK
+                                                + "}, "
+                                                + QuickPasswords.SETTING
+                                                + "}")
+                                .users(UsersFile.read("users.yaml", USERS)));
     }
 
     @AfterAll

@@ -3,6 +3,7 @@
 package io.mortise.tests.rocketmq.grpc;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.login.QuickPasswords;
 
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class GrpcBroker extends GrpcClients {
     }
 
     static GrpcBroker start(Path data) throws Exception {
-        return new GrpcBroker(builder(data).start());
+        return new GrpcBroker(PassiveEntry.start(builder(data)));
     }
 
     String address(String listener) {

@@ -16,6 +16,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.plugin.MqttLoad;
 import io.mortise.tests.process.KafkaRead;
@@ -68,9 +69,9 @@ class InstallsTest {
                         .orElseThrow();
         try (var bed =
                         new GrpcBroker(
-                                EmbeddedBroker.builder(data)
-                                        .bundles(Shipped.home().resolve("plugins"))
-                                        .start());
+                                PassiveEntry.start(
+                                        EmbeddedBroker.builder(data)
+                                                .bundles(Shipped.home().resolve("plugins"))));
                 var mqtt = new MqttLoad(bed.broker.port("mqtt"), 10);
                 var kafka =
                         new KafkaProducer<>(

@@ -17,6 +17,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.process.KafkaRead;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -364,7 +365,7 @@ class JavaClientTest {
     @Test
     void acknowledgementsAndReceiptsOutliveARestartAndClientsGoOn(@TempDir Path data)
             throws Exception {
-        EmbeddedBroker first = GrpcBroker.builder(data).start();
+        EmbeddedBroker first = PassiveEntry.start(GrpcBroker.builder(data));
         int port = first.port("rocketmq-grpc");
         try (var before = new GrpcBroker(first)) {
             Producer sender = before.producer(before.configuration());
@@ -391,7 +392,8 @@ class JavaClientTest {
                             .getReceiptHandle();
             first.close();
 
-            try (var after = GrpcBroker.builder(data).port("rocketmq-grpc", port).start()) {
+            try (var after =
+                    PassiveEntry.start(GrpcBroker.builder(data).port("rocketmq-grpc", port))) {
                 Await.until("the producer is back", () -> sends(sender));
                 List<MessageView> again = new ArrayList<>();
                 Await.until(

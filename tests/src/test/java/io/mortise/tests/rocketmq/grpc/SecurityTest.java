@@ -13,6 +13,7 @@ import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.amqp.ForeignProgram;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.client.apis.ClientConfigurationBuilder;
 import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
@@ -78,10 +79,10 @@ class SecurityTest {
                         .formatted(folder);
         bed =
                 new GrpcBroker(
-                        GrpcBroker.builder(folder.resolve("data"))
-                                .config(config)
-                                .users(UsersFile.read("users.yaml", USERS))
-                                .start());
+                        PassiveEntry.start(
+                                GrpcBroker.builder(folder.resolve("data"))
+                                        .config(config)
+                                        .users(UsersFile.read("users.yaml", USERS))));
         Producer boss = bed.producer(as("boss"));
         boss.send(message("orders", "first").build());
         boss.send(message("fills", "filled").build());

@@ -1,0 +1,12 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.kafka;
+
+import io.mortise.tests.cluster.PassiveEntry;
+
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Runs {@link TransactionsTest} with Kafka clients that reach only a passive node of a cluster. */
+@ExtendWith(PassiveEntry.class)
+class TransactionsThroughPassiveNodeTest extends TransactionsTest {}

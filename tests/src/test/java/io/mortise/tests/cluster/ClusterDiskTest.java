@@ -13,7 +13,10 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
 import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.ForwardingFileLayer;
@@ -32,13 +35,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -219,6 +225,136 @@ class ClusterDiskTest {
         publisher.disconnect();
         assertThat(cluster.receive("sleeper", 1)).containsExactly("kept");
         assertThat(cluster.awaitActive()).isEqualTo(damaged);
+    }
+
+    @Test
+    void aMemberCopiesTheOlderPartOfAMovedTopicThatItHasLost() throws Exception {
+        cluster.createTopic("moved", Map.of("storage.engine", "rocksdb"));
+        cluster.produce("moved", List.of("in the old engine"));
+        int damaged = cluster.passive();
+        Await.until(
+                "the record on disk", () -> isStored(damaged, "logs/rocksdb", "in the old engine"));
+        var topics = cluster.active().broker().topics();
+        topics.alterConfig(
+                        cluster.partition("moved").logId().topicId(),
+                        Map.of("storage.engine", "segment"))
+                .toCompletableFuture()
+                .get();
+        cluster.produce("moved", List.of("in the new engine"));
+        Await.until("the move", () -> isStored(damaged, "logs/segment", "in the new engine"));
+        cluster.stop(damaged);
+        Path data = cluster.data(damaged);
+        Files.move(data.resolve("logs/rocksdb"), data.resolveSibling("lost-rocksdb"));
+
+        cluster.start(damaged);
+        cluster.elect(damaged, () -> cluster.awaitActive(id -> id == damaged));
+
+        assertThat(cluster.read("moved"))
+                .containsExactly("0=in the old engine", "1=in the new engine");
+        assertThat(cluster.awaitActive()).isEqualTo(damaged);
+    }
+
+    @Test
+    void aMemberThatHasLostItsOldestExtentDoesNotServeUntilItIsRepaired() throws Exception {
+        cluster.createTopic("long", Map.of("segment.bytes", "1048576"));
+        cluster.produce("long", List.of("the oldest record" + "x".repeat(900_000)));
+        cluster.produce("long", Collections.nCopies(12, "x".repeat(900_000)));
+        cluster.produce("long", List.of("the newest record"));
+        int damaged = cluster.passive();
+        Await.until(
+                "the records on disk",
+                () -> isStored(damaged, "logs/segment", "the newest record"));
+        cluster.stop(damaged);
+        try (Stream<Path> files =
+                Files.walk(cluster.data(damaged).resolve("logs/segment/extents"))) {
+            List<Path> oldest = files.filter(it -> contains(it, "the oldest record")).toList();
+            assertThat(oldest).hasSize(1);
+            Files.delete(oldest.getFirst());
+        }
+
+        try (var log = new LogLines("io.mortise.kernel.broker.MemberSupervisor")) {
+            cluster.start(damaged);
+            log.await("because it repairs topic 'long'");
+        }
+        Await.until(
+                "the repair",
+                () ->
+                        !cluster.command(cluster.awaitActive(), "cluster status")
+                                .contains("warning"));
+        cluster.elect(damaged, () -> cluster.awaitActive(id -> id == damaged));
+
+        assertThat(cluster.read("long")).hasSize(14).first().asString().startsWith("0=the oldest");
+        assertThat(cluster.awaitActive()).isEqualTo(damaged);
+    }
+
+    @Test
+    void aCheckOfAPassiveNodeFindsItsDamageAndStartsTheRepair() throws Exception {
+        int damaged = damageTheSecondRecord();
+
+        assertThat(cluster.command(damaged, "storage check"))
+                .contains("data")
+                .doesNotContain("no damage");
+
+        Await.until(
+                "the repair",
+                () -> cluster.command(damaged, "storage check").contains("no damage"));
+        cluster.elect(damaged, () -> cluster.awaitActive(id -> id == damaged));
+        assertThat(cluster.read("data"))
+                .containsExactly("0=first", "1=to be damaged", "2=the last record");
+        assertThat(cluster.awaitActive()).isEqualTo(damaged);
+    }
+
+    @Test
+    void aLeaderThatFindsDamageLetsNoReaderSkipIt() throws Exception {
+        int damaged = damageTheSecondRecord();
+        cluster.elect(damaged, () -> cluster.awaitActive(id -> id == damaged));
+        var refused = new CompletableFuture<@Nullable Refusal>();
+
+        cluster.partition("data")
+                .read(
+                        1,
+                        1,
+                        Visibility.COMMITTED,
+                        Runnable::run,
+                        (_, refusal) -> refused.complete(refusal));
+
+        assertThat(refused.get(60, TimeUnit.SECONDS))
+                .extracting(Refusal::reason)
+                .isEqualTo(Reason.NOT_LEADER);
+        cluster.awaitActive(id -> id != damaged);
+        assertThat(cluster.read("data"))
+                .containsExactly("0=first", "1=to be damaged", "2=the last record");
+    }
+
+    /** Writes two more records, damages one on a passive node, and returns the node's id. */
+    private int damageTheSecondRecord() throws Exception {
+        String text = "to be damaged";
+        cluster.produce("data", List.of(text));
+        cluster.produce("data", List.of("the last record"));
+        int damaged = cluster.passive();
+        Await.until(
+                "the records on disk", () -> isStored(damaged, "logs/segment", "the last record"));
+        cluster.stop(damaged);
+        assertThat(corrupt(cluster.data(damaged).resolve("logs/segment"), text)).isPositive();
+        cluster.start(damaged);
+        cluster.awaitInSync();
+        return damaged;
+    }
+
+    private boolean isStored(int id, String folder, String text) {
+        try (Stream<Path> files = Files.walk(cluster.data(id).resolve(folder))) {
+            return files.anyMatch(it -> contains(it, text));
+        } catch (IOException | UncheckedIOException deletedMeanwhile) {
+            return false;
+        }
+    }
+
+    private static boolean contains(Path file, String text) {
+        try {
+            return Files.isRegularFile(file) && Files.readString(file, ISO_8859_1).contains(text);
+        } catch (IOException deletedMeanwhile) {
+            return false;
+        }
     }
 
     /** Changes every copy of a text in the files below a folder, and returns their number. */

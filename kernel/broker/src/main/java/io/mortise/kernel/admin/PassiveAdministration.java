@@ -19,19 +19,26 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Answers the command line on a cluster's member that does not serve clients. Its health and its
- * view of the cluster need no active node. Other requests are forwarded to that node. Thread-safe.
+ * Answers the command line on a cluster's member that does not serve clients. Its health, its
+ * storage and its view of the cluster need no active node. Other requests are forwarded to that
+ * node. Thread-safe.
  */
 public final class PassiveAdministration {
+    private static final Pattern STORAGE_CHECK =
+            Pattern.compile("POST /api/v1/storage/([^/]+)/check");
+
     private final int nodeId;
     private final String version;
     private final ClusterNode member;
     private final Metadata metadata;
     private final Listeners listeners;
     private final AdminLogins logins;
+    private final StorageRoutes storage;
     private final BooleanSupplier relaying;
     private final Supplier<Health> ownHealth;
 
@@ -48,6 +55,7 @@ public final class PassiveAdministration {
             Metadata metadata,
             Listeners listeners,
             AdminLogins logins,
+            StorageRoutes storage,
             BooleanSupplier relaying,
             Supplier<Health> ownHealth) {
         this.nodeId = nodeId;
@@ -56,6 +64,7 @@ public final class PassiveAdministration {
         this.metadata = metadata;
         this.listeners = listeners;
         this.logins = logins;
+        this.storage = storage;
         this.relaying = relaying;
         this.ownHealth = ownHealth;
     }
@@ -63,7 +72,17 @@ public final class PassiveAdministration {
     /** Handles a request of the data directory's owner. Blocks. */
     public Response handle(Request request) {
         try {
-            return switch (request.method() + " " + request.path()) {
+            String route = request.method() + " " + request.path();
+            Matcher check = STORAGE_CHECK.matcher(route);
+            if (check.matches() && member.replicator().isCopying()) {
+                throw new RefusedException(
+                        Reason.BUSY, "this node is copying logs; check it when it is in sync");
+            }
+            if (check.matches()) {
+                return AdminJson.ok(storage.check(check.group(1)));
+            }
+            return switch (route) {
+                case "GET /api/v1/storage" -> AdminJson.ok(storage.storage());
                 case "GET /api/v1/cluster" -> AdminJson.ok(cluster());
                 case "GET /api/v1/health" -> AdminJson.ok(health());
                 case "POST /api/v1/backups" ->

@@ -37,7 +37,8 @@ public final class StorageRoutes {
         DiskUsage usage(LogDirectory directory) throws IOException;
     }
 
-    private StorageRoutes(LogHost logs, Function<TopicId, String> topicName, Disks disks) {
+    /** Creates the routes without adding them, for a passive node of a cluster. */
+    public StorageRoutes(LogHost logs, Function<TopicId, String> topicName, Disks disks) {
         this.disks = disks;
         this.logs = logs;
         this.topicName = topicName;
@@ -49,10 +50,13 @@ public final class StorageRoutes {
         var routes = new StorageRoutes(logs, topicName, disks);
         router.route("GET", "/storage", Right.toBroker(Operation.DESCRIBE), _ -> routes.storage());
         router.route(
-                "POST", "/storage/{engine}/check", Right.toBroker(Operation.ALTER), routes::check);
+                "POST",
+                "/storage/{engine}/check",
+                Right.toBroker(Operation.ALTER),
+                call -> routes.check(call.variable("engine")));
     }
 
-    private Object storage() {
+    Object storage() {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("engines", engines());
         all.put("directories", directories());
@@ -103,8 +107,7 @@ public final class StorageRoutes {
         return rows;
     }
 
-    private Object check(AdminCall call) {
-        String engine = call.variable("engine");
+    Object check(String engine) {
         EngineCheck found = logs.check(engine);
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("engine", engine);

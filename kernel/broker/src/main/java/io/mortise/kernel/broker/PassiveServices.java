@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.PassiveAdminApi;
 import io.mortise.kernel.admin.PassiveAdministration;
+import io.mortise.kernel.admin.StorageRoutes;
 import io.mortise.kernel.broker.ProtocolActivator.ActiveProtocol;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.control.ControlServer;
@@ -95,6 +96,7 @@ final class PassiveServices {
                         environment.metadata(),
                         node.listeners(),
                         console.logins(),
+                        new StorageRoutes(node.logs(), node.topicNames(), node.disks()::usage),
                         relay::isListening,
                         node.readiness()::health);
         this.api =

@@ -8,6 +8,7 @@ import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.producer.PartitionState;
 import io.mortise.kernel.partition.read.SliceBytes;
+import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.kernel.partition.retention.RewriteGate;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -35,17 +36,17 @@ public final class CopyReader {
 
     private final LogStateMachine log;
     private final LogControl control;
-    private final RewriteGate rewrites;
+    private final LogTrimming trimming;
     private final PartitionContext context;
 
     CopyReader(
             LogStateMachine log,
             LogControl control,
-            RewriteGate rewrites,
+            LogTrimming trimming,
             PartitionContext context) {
         this.log = log;
         this.control = control;
-        this.rewrites = rewrites;
+        this.trimming = trimming;
         this.context = context;
     }
 
@@ -103,11 +104,14 @@ public final class CopyReader {
         if (storage == null || !log.isOpen()) {
             throw new RefusedException(Reason.BUSY, log.unavailable().message());
         }
+        if (storage.startOffset() > trimming.committedStart()) {
+            throw new RefusedException(Reason.CORRUPT, log + " has lost its oldest records");
+        }
         return storage;
     }
 
     private long deferRewrites() {
-        long count = rewrites.defer();
+        long count = trimming.rewrites().defer();
         if (count == RewriteGate.REWRITING) {
             throw busy("it is being compacted");
         }

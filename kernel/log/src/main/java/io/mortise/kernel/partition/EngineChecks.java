@@ -4,14 +4,18 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.engine.HostedEngine;
 import io.mortise.kernel.partition.engine.HostedEngines;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.storage.CheckableStorage;
+import io.mortise.spi.storage.StorageProblem;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,10 +23,14 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Runs the integrity checks of storage engines. Thread-safe; the checks block. */
 final class EngineChecks {
     private static final Logger LOG = LoggerFactory.getLogger(EngineChecks.class);
+
+    /** A report of damage disconnects the active node's clients, so the result goes out first. */
+    private static final long REPORT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final PartitionContext context;
     private final HostedEngines engines;
@@ -55,7 +63,27 @@ final class EngineChecks {
         for (LogDirectory directory : context.directories().all()) {
             check(engine, directory, problems, unchecked);
         }
+        Replication replication = context.replication();
+        if (replication != null) {
+            context.scheduler().schedule(() -> report(problems, replication), REPORT_DELAY_NANOS);
+        }
         return new EngineCheck(kept.size(), bytes, problems, unchecked);
+    }
+
+    /** Makes a cluster's member repair the damaged logs. */
+    private static void report(List<EngineCheck.Found> problems, Replication replication) {
+        for (EngineCheck.Found found : problems) {
+            StorageProblem problem = found.problem();
+            LogId log = problem.log();
+            if (log != null) {
+                replication.damaged(
+                        new DamagedRange(
+                                log,
+                                Math.max(0, problem.fromOffset()),
+                                problem.toOffset(),
+                                problem.file()));
+            }
+        }
     }
 
     private void check(

@@ -44,7 +44,7 @@ public final class Replica {
             Replicas replicas) {
         this.log = log;
         this.control = control;
-        this.copyReader = new CopyReader(log, control, trimming.rewrites(), context);
+        this.copyReader = new CopyReader(log, control, trimming, context);
         this.trimming = trimming;
         this.replicas = replicas;
     }
@@ -60,7 +60,7 @@ public final class Replica {
 
     /** Returns the offsets that are committed and not deleted. */
     public Range committed() {
-        return new Range(log.logStartOffset(), log.highWatermark());
+        return new Range(trimming.committedStart(), log.highWatermark());
     }
 
     /** Returns the offset below which this node's engine has forced all records. */

@@ -84,6 +84,11 @@ final class ReplicaTest {
         }
 
         @Override
+        public long deletableEnd(LogId id) {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
         public boolean isCopying() {
             return false;
         }

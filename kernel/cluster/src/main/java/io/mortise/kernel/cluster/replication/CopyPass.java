@@ -160,7 +160,7 @@ final class CopyPass implements AutoCloseable {
                     new LogCopy(
                             replica,
                             checkpoint.range(key).end(),
-                            faults.isDamaged(key),
+                            faults.isDamaged(key, checkpoint.range(key).start()),
                             this::call);
         }
         return current;

@@ -34,8 +34,10 @@ public final class ReplicaFaults {
         ranges.merge(Replicas.Key.of(range.log()), range, (a, b) -> a.from() >= b.from() ? a : b);
     }
 
-    boolean isDamaged(Replicas.Key key) {
-        return ranges.containsKey(key);
+    /** Returns true if a log has damage at or after an offset. */
+    boolean isDamaged(Replicas.Key key, long offset) {
+        DamagedRange range = ranges.get(key);
+        return range != null && (range.to() < 0 || offset < range.to());
     }
 
     synchronized void repaired(Replicas.Key key) {

@@ -338,6 +338,11 @@ public final class Replicator implements Replication, AutoCloseable {
     }
 
     @Override
+    public long deletableEnd(LogId id) {
+        return checkpointer.written().range(Key.of(id)).start();
+    }
+
+    @Override
     public boolean isCopying() {
         return copying;
     }

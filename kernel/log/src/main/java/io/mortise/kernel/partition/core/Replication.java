@@ -29,6 +29,12 @@ public interface Replication {
     /** Returns the range of a log in the checkpoint from which this node applies entries. */
     Range checkpointed(LogId id);
 
+    /**
+     * Returns the start offset of a log in the newest checkpoint. The engine keeps the records from
+     * there on, so that the next opening can tell a loss from a deletion.
+     */
+    long deletableEnd(LogId id);
+
     /** Returns true if this node copies its logs from another one, which keeps them closed. */
     boolean isCopying();
 

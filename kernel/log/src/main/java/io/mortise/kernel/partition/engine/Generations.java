@@ -14,6 +14,7 @@ import io.mortise.kernel.partition.settings.PartitionSettings;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogStorage;
 
@@ -193,11 +194,15 @@ public final class Generations {
             throws IOException {
         GenerationList known = list();
         List<Generation> lost = new ArrayList<>();
-        for (Generation one : known.live().subList(0, known.live().size() - 1)) {
+        for (int i = 0; i + 1 < known.live().size(); i++) {
+            Generation one = known.live().get(i);
+            long end = known.live().get(i + 1).startOffset();
             HostedEngine hosted = engine(one.engine());
             if (hosted.engine().logs().contains(id.inGeneration(one.number()))) {
                 links.add(openLog(hosted, one, settings, epoch));
+                requireReplicaReaches(one, links.getLast().log().endOffset(), end);
             } else {
+                requireReplicaReaches(one, one.startOffset(), end);
                 reportLost(one, isNonPersistent(hosted));
                 lost.add(one);
             }
@@ -205,6 +210,17 @@ public final class Generations {
         if (!lost.isEmpty()) {
             save(known.without(lost));
             deletePending();
+        }
+    }
+
+    /** A single node continues without lost records, but a cluster's member must copy them. */
+    private void requireReplicaReaches(Generation one, long found, long end) throws IOException {
+        if (context.isReplicated() && found < end) {
+            throw new EngineOpenException(
+                    one.engine(),
+                    new CorruptLogException(
+                            "storage engine %s has lost the offsets from %d to %d"
+                                    .formatted(one.engine(), found, end - 1)));
         }
     }
 

@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition.lifecycle;
 
 import io.mortise.kernel.directory.LogDirectory;
+import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
@@ -302,6 +303,11 @@ public final class LogControl {
             } else {
                 long start = replication.checkpointed(id).start();
                 log.follow(writer, opened, state, start, moves);
+                // After a copy, a later entry may still show that these records were deleted.
+                if (opened.startOffset() > start
+                        && !Generations.isNonPersistent(opened.active().engine())) {
+                    replication.damaged(new DamagedRange(id, start, opened.startOffset(), ""));
+                }
             }
             log.replayed(replay.bytes());
         } catch (IOException | RuntimeException e) {

@@ -6,6 +6,7 @@ package io.mortise.kernel.partition.read;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.core.Replication;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -193,6 +194,13 @@ public final class LogReads {
             case OffsetOutOfRangeException out -> outOfRange(offset);
             case CorruptLogException corrupt -> {
                 context.damage().found(log.info().logId(), log.toString(), offset, corrupt);
+                Replication replication = context.replication();
+                if (replication != null && replication.term() == Replication.NO_TERM) {
+                    // The reader would skip the range, which the next leader will deliver.
+                    yield new Refusal(
+                            Reason.NOT_LEADER,
+                            log.info().label() + " is damaged on this node. Try again");
+                }
                 yield new Refusal(
                         Reason.CORRUPT,
                         "%s is damaged at offset %d. Restore it from a backup, or skip the range that 'mortise storage check' names"

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -33,7 +34,7 @@ import java.util.function.Consumer;
  *
  * <p>In a cluster, the leader decides a new start offset and every replica applies it from an
  * entry. It takes effect for readers at once, and the engine deletes the records when it has forced
- * them.
+ * them and a checkpoint has the offset.
  */
 public final class LogTrimming {
     private static final Logger LOG = LoggerFactory.getLogger(LogTrimming.class);
@@ -48,6 +49,9 @@ public final class LogTrimming {
     private final PartitionContext context;
     private final OverdueRecords overdue = new OverdueRecords();
     private final AtomicBoolean deletionScheduled = new AtomicBoolean();
+
+    /** The highest start offset in the entries that a replica has applied since it was opened. */
+    private volatile long appliedStart;
 
     /**
      * Creates the trimming of one log.
@@ -144,11 +148,21 @@ public final class LogTrimming {
 
     /** Applies a start offset that the cluster has committed. Does not block. */
     public void applyStart(long offset) {
+        appliedStart = Math.max(appliedStart, offset);
         if (offset > log.logStartOffset()) {
             log.startAdvanced(offset);
             holds.onStartAdvanced(offset);
             scheduleDeletion();
         }
+    }
+
+    /**
+     * Returns the start offset that the cluster has committed. The log's own is higher if its
+     * engine has lost records.
+     */
+    public long committedStart() {
+        Replication replication = Objects.requireNonNull(context.replication());
+        return Math.max(appliedStart, replication.checkpointed(id).start());
     }
 
     private void scheduleDeletion() {
@@ -165,10 +179,13 @@ public final class LogTrimming {
         if (open == null || open.startOffset() >= start) {
             return;
         }
-        if (log.durableOffset() < start) {
+        long deletable =
+                Math.min(start, Objects.requireNonNull(context.replication()).deletableEnd(id));
+        if (deletable > open.startOffset() && log.durableOffset() >= deletable) {
+            deleteBelow(deletable);
+        }
+        if (deletable < start || log.durableOffset() < deletable) {
             scheduleDeletion();
-        } else {
-            deleteBelow(start);
         }
     }
 

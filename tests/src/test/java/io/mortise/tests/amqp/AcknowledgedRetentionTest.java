@@ -21,6 +21,7 @@ import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.ForwardingFileLayer;
+import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.rocketmq.WireClient;
 
@@ -149,6 +150,7 @@ class AcknowledgedRetentionTest {
     }
 
     @Test
+    @SingleNode("A member does not repeat a thinning that its disk has failed")
     void diskIsFreedAroundWhatAQueueStillNeedsAndOrderSurvivesARestart() throws Exception {
         declare("later", "later");
         set("later", "retention.mode", "limits");
@@ -189,6 +191,7 @@ class AcknowledgedRetentionTest {
     }
 
     @Test
+    @SingleNode("A cluster refuses to uninstall plugins")
     void topicsThatExistedOrHaveARetentionOrOtherReadersKeepTheirMessages() throws Exception {
         topics().create(
                         new Topics.TopicSpec(

@@ -11,6 +11,8 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -373,6 +375,7 @@ class DeadLettersTest {
     }
 
     @Test
+    @SingleNode("A passive node reopens its port a moment after the plugin has started")
     void itGoesOnWhenThePluginIsStartedAgain(@TempDir Path data) throws Exception {
         try (AmqpBroker own = AmqpBroker.start(data)) {
             leaveBehind(own, 100);

@@ -14,6 +14,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,7 @@ class ManagementTest {
     }
 
     @Test
+    @SingleNode("It takes a port away from the broker")
     void noClientIsLetInWhereItsPortIsTaken(@TempDir Path data) throws Exception {
         InetAddress here = InetAddress.getByName("127.0.0.1");
         try (ServerSocket its = new ServerSocket(0, 1, here);
@@ -130,6 +133,7 @@ class ManagementTest {
     }
 
     @Test
+    @SingleNode("A relayed connection shows the active node's port")
     void showsConnectionsAndClosesThem() throws Exception {
         Connection connection = broker.factory().newConnection("worker-7");
         BlockingQueue<ShutdownSignalException> ends = new LinkedBlockingQueue<>();

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -193,6 +195,7 @@ class MonitoringTest {
     }
 
     @Test
+    @SingleNode("It takes a port away from the broker")
     void clientsAreServedWhereThePortOfMetricsIsTaken(@TempDir Path data) throws Exception {
         InetAddress here = InetAddress.getByName("127.0.0.1");
         try (ServerSocket taken = new ServerSocket(0, 1, here);

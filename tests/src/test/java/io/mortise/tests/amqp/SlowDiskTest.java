@@ -18,6 +18,7 @@ import com.rabbitmq.client.Connection;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** The second of two disks completes no flush while the test holds a lock. */
+@SingleNode("Its log directory belongs to one node")
 class SlowDiskTest {
     private final ReentrantLock slowDisk = new ReentrantLock();
     private AmqpBroker broker;

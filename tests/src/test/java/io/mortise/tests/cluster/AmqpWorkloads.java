@@ -55,7 +55,11 @@ final class AmqpWorkloads {
         factory.setHandshakeTimeout(SETUP_TIMEOUT_MILLIS);
         try (Connection connection = factory.newConnection(addresses)) {
             Channel channel = connection.createChannel();
-            channel.queueDeclare(NAME, true, false, false, Map.of());
+            // A consumer that the client has given up remains until its heartbeats are missed. If
+            // it
+            // shared the queue with its successor, their deliveries would have no order.
+            channel.queueDeclare(
+                    NAME, true, false, false, Map.of("x-single-active-consumer", true));
             channel.queueBind(NAME, EXCHANGE, NAME);
         }
         // The publisher never sends a message again, so none may be stored twice.

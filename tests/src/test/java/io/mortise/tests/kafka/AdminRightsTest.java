@@ -9,6 +9,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -102,6 +103,7 @@ class AdminRightsTest {
     }
 
     @TestFactory
+    @SingleNode("It expects one broker or one replica")
     Stream<DynamicTest> eachNeedsARuleForTheCluster() {
         var partition = new TopicPartition("t", 0);
         var here = Optional.of(new NewPartitionReassignment(List.of(0)));

@@ -5,6 +5,8 @@ package io.mortise.tests.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -76,6 +78,7 @@ class ClusterToolsTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void theQuorumIsThisNodeAndItsLogGrowsWithEachChange() throws Exception {
         AdminTool quorum = tool(MetadataQuorumCommand::main);
         assertThat(quorum.run("describe --status"))
@@ -116,6 +119,7 @@ class ClusterToolsTest {
     }
 
     @Test
+    @SingleNode("Kafka's admin client reaches only the active node")
     void aPlanThatMovesNothingIsExecutedAndVerified() throws Exception {
         AdminTool reassign = tool(ReassignPartitionsCommand::main);
         String proposed =
@@ -136,6 +140,7 @@ class ClusterToolsTest {
     }
 
     @Test
+    @SingleNode("Kafka's admin client reaches only the active node")
     void partitionsMoveNeitherToOtherBrokersNorToOtherDirectories() throws Exception {
         AdminTool reassign = tool(ReassignPartitionsCommand::main);
         assertThat(reassign.refused(execute("[0,1]", "['any','any']")))

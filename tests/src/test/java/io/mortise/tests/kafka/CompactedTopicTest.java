@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -74,6 +75,7 @@ final class CompactedTopicTest {
     }
 
     @Test
+    @SingleNode("A backup restores as a single node")
     void aBackupKeepsOffsetsAcrossGaps(@TempDir Path elsewhere) throws Exception {
         Path backup = elsewhere.resolve("one.backup");
         Map<Long, String> expected = new TreeMap<>();

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -88,6 +90,7 @@ class EveryBrokerConfigTest {
     }
 
     @TestFactory
+    @SingleNode("It expects one broker or one replica")
     List<DynamicTest> eachIsTrueAndReadOnly() throws Exception {
         addNode();
         addTopicDefaults();

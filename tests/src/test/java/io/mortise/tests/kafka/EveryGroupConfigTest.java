@@ -7,6 +7,8 @@ import static io.mortise.tests.kafka.ConfigWalk.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -204,6 +206,7 @@ class EveryGroupConfigTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void theyOutliveARestartAndAreListedUntilTheyAreDeleted(@TempDir Path data) throws Exception {
         String group = "a/b=c\nd";
         var resource = new ConfigResource(ConfigResource.Type.GROUP, group);

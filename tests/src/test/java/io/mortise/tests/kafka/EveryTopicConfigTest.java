@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.spi.TenantId;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -141,6 +142,7 @@ class EveryTopicConfigTest {
     }
 
     @TestFactory
+    @SingleNode("It expects one broker or one replica")
     List<DynamicTest> eachHasItsEffectOrSaysThatItHasNone() throws Exception {
         addRetention();
         addCompaction();

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.FreePorts;
-import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -69,10 +68,10 @@ class ExactlyOnceKillTest {
         private Broker() {}
 
         public static void main(String[] arguments) throws Exception {
-            PassiveEntry.start(
-                    EmbeddedBroker.builder(Path.of(arguments[0]))
-                            .plugins("storage-segment", "protocol-kafka")
-                            .port("kafka", Integer.parseInt(arguments[1])));
+            EmbeddedBroker.builder(Path.of(arguments[0]))
+                    .plugins("storage-segment", "protocol-kafka")
+                    .port("kafka", Integer.parseInt(arguments[1]))
+                    .start();
             System.out.println("serving");
             Thread.sleep(Long.MAX_VALUE);
         }

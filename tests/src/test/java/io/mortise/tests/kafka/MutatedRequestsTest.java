@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.mqtt.LeakWatch;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -88,6 +89,7 @@ class MutatedRequestsTest {
     private int logins;
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void eachIsAnsweredOrEndsItsConnectionAndHarmsNobodyElse(@TempDir Path data) throws Exception {
         try (var leaks = new LeakWatch();
                 var exceptions = new LoggedExceptions();

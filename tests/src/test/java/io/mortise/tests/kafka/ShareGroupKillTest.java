@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.FreePorts;
-import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -105,11 +104,11 @@ class ShareGroupKillTest {
         private Server() {}
 
         public static void main(String[] arguments) throws Exception {
-            PassiveEntry.start(
-                    EmbeddedBroker.builder(Path.of(arguments[0]))
-                            .config(ShareClients.CONFIG)
-                            .plugins("storage-segment", "protocol-kafka")
-                            .port("kafka", Integer.parseInt(arguments[1])));
+            EmbeddedBroker.builder(Path.of(arguments[0]))
+                    .config(ShareClients.CONFIG)
+                    .plugins("storage-segment", "protocol-kafka")
+                    .port("kafka", Integer.parseInt(arguments[1]))
+                    .start();
             Thread.sleep(Long.MAX_VALUE);
         }
     }

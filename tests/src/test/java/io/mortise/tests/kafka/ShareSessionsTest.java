@@ -13,6 +13,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.admin.Administration;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -212,6 +213,7 @@ class ShareSessionsTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void aStreamsGroupIsToldWhyItsTopicIsNotCreated() throws Exception {
         try (Wire wire = connect("input")) {
             deny("TOPIC", "hidden");

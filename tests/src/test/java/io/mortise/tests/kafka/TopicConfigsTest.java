@@ -5,6 +5,8 @@ package io.mortise.tests.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
@@ -227,6 +229,7 @@ class TopicConfigsTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void theBrokerTellsWhatToolsAskFor() throws Exception {
         int id = admin.describeCluster().nodes().get().iterator().next().id();
         Config configs = configs(ConfigResource.Type.BROKER, Integer.toString(id));

@@ -4,6 +4,8 @@ package io.mortise.tests.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.tools.ClientMetricsCommand;
 import org.apache.kafka.tools.DeleteRecordsCommand;
@@ -49,6 +51,7 @@ class TopicToolsTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void aTopicIsCreatedDescribedGrownAndDeleted() {
         topics.run(
                 "--create --topic orders --partitions 2 --replication-factor 1 --config"
@@ -74,6 +77,7 @@ class TopicToolsTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void moreReplicasThanOneAreRefusedWithTheWayOut() {
         assertThat(topics.refused("--create --topic three --replication-factor 3"))
                 .contains("a partition has one replica", "accept.any.replication.factor");
@@ -83,6 +87,7 @@ class TopicToolsTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void anyReplicationFactorIsTakenAsOneWhereTheOperatorSaysSo(@TempDir Path data)
             throws Exception {
         try (var lenient =
@@ -144,6 +149,7 @@ class TopicToolsTest {
     }
 
     @Test
+    @SingleNode("Kafka's admin client reaches only the active node")
     void offsetsAreFoundAndRecordsDeleted(@TempDir Path files) throws Exception {
         topics.run("--create --topic timed --partitions 1 --config retention.ms=-1");
         try (var producer = broker.producer()) {

@@ -15,6 +15,7 @@ import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.testing.SimulatedFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.common.TopicPartition;
@@ -35,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * on, until one gets through. Each is there whole or not at all, and whole if it was acknowledged.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@SingleNode("A member leaves its cluster when its disk fails")
 class TransactionDiskFailureTest {
     private static final String CONFIG =
             """

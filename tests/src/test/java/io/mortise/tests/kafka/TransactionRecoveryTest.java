@@ -22,6 +22,7 @@ import io.mortise.spi.admin.Administration;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.TransactionEnd;
+import io.mortise.tests.cluster.SingleNode;
 import io.netty.buffer.Unpooled;
 
 import org.apache.kafka.common.KafkaException;
@@ -107,6 +108,7 @@ class TransactionRecoveryTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TV_1", "TV_2"})
+    @SingleNode("A passive node reopens its port a moment after the plugin has started")
     void everyStateComesToItsEnd(TransactionVersion version) throws Exception {
         Map<Crash, Long> producers = new HashMap<>();
         try (var broker = new KafkaBroker(home, CONFIG)) {
@@ -384,6 +386,7 @@ class TransactionRecoveryTest {
     }
 
     @Test
+    @SingleNode("A backup restores as a single node")
     void aBackupThatWasMadeUnderTransactionsIsRestored() throws Exception {
         Path backup = home.resolve("backup");
         int before = 0;

@@ -4,6 +4,8 @@ package io.mortise.tests.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.tests.cluster.SingleNode;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -80,6 +82,7 @@ class WebUiCallsTest {
     }
 
     @Test
+    @SingleNode("It expects one broker or one replica")
     void everyListedTopicHasPartitionsOffsetsConfigsAndASize() throws Exception {
         TopicPartition written = written("listed");
         admin.alterConsumerGroupOffsets("g", Map.of(written, new OffsetAndMetadata(1))).all().get();

@@ -9,6 +9,7 @@ import io.mortise.protocol.mqtt.codec.Packet;
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.Publish;
+import io.mortise.tests.cluster.SingleNode;
 import io.netty.buffer.PooledByteBufAllocator;
 
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ class BackpressureTest {
     private static final long MAX_MORE_BYTES = 8L << 20;
 
     @Test
+    @SingleNode("It measures this JVM's heap, which would hold three Raft logs' caches")
     void backlogOfASlowSubscriberIsReadFromTheLog(@TempDir Path data) throws Exception {
         try (MqttBroker broker = MqttBroker.start(data);
                 CodecClient slow = slow(broker);

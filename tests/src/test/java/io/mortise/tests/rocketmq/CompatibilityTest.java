@@ -12,6 +12,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.spi.TenantId;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.apache.rocketmq.client.consumer.MessageSelector;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -221,6 +222,7 @@ class CompatibilityTest {
     }
 
     @Test
+    @SingleNode("It takes a port away from the broker")
     void theVipPortGivesWayToAConfiguredListenerAndCanBeClosed(@TempDir Path data)
             throws Exception {
         int port = RealRocketMq.freePort();

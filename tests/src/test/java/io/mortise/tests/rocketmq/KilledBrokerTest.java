@@ -8,7 +8,6 @@ import static io.mortise.tests.rocketmq.RocketClients.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.testing.Await;
-import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.kafka.JavaProcess;
 
 import org.apache.rocketmq.client.exception.MQBrokerException;
@@ -57,11 +56,11 @@ class KilledBrokerTest {
         private Main() {}
 
         public static void main(String[] arguments) throws Exception {
-            PassiveEntry.start(
-                    RocketBroker.builder(
-                                    Path.of(arguments[0]),
-                                    RocketBroker.QUICK + ", transactionCheckMax: 10000")
-                            .port("rocketmq", Integer.parseInt(arguments[1])));
+            RocketBroker.builder(
+                            Path.of(arguments[0]),
+                            RocketBroker.QUICK + ", transactionCheckMax: 10000")
+                    .port("rocketmq", Integer.parseInt(arguments[1]))
+                    .start();
             System.out.println("is serving");
             System.in.readAllBytes(); // ends with the test's process at the latest
             System.exit(0);

@@ -12,6 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
@@ -220,6 +221,7 @@ class RemotingRulesTest {
     }
 
     @Test
+    @SingleNode("It takes a port away from the broker")
     void theUsualPortGivesWayWhenItIsTakenAndAConfiguredOneDoesNot() throws Exception {
         try (var taken = new ServerSocket()) {
             try {

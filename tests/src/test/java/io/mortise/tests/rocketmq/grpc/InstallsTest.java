@@ -17,6 +17,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.plugin.MqttLoad;
 import io.mortise.tests.process.KafkaRead;
@@ -42,6 +43,7 @@ import java.util.concurrent.TimeUnit;
  * The shipped bundle comes and goes, beside clients of the other protocols that must not notice.
  */
 @Timeout(value = 900, unit = TimeUnit.SECONDS)
+@SingleNode("A cluster refuses to install plugins")
 class InstallsTest {
     private static final String PLUGIN = "protocol-rocketmq";
     private static final int ROUNDS = 20;

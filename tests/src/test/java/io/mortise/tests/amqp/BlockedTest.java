@@ -13,6 +13,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.testing.ForwardingFileLayer;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ class BlockedTest {
     private final AtomicLong usable = new AtomicLong(PLENTY);
 
     @Test
+    @SingleNode("A member's disk is full where a single node's is only low")
     void publishersWaitForRoomOnTheDisk(@TempDir Path data) throws Exception {
         try (AmqpBroker broker =
                         AmqpBroker.start(

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -86,6 +87,9 @@ public final class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
     /** Starts a broker as the active node of a cluster. Closing it closes the other nodes. */
     public static EmbeddedBroker startInCluster(Builder builder)
             throws IOException, InterruptedException {
+        // Ratis' followers append on the common pool, whose only worker a test may occupy.
+        ForkJoinPool common = ForkJoinPool.commonPool();
+        common.setParallelism(Math.max(common.getParallelism(), 8));
         Path data = (Path) Objects.requireNonNull(get(builder, "data"));
         Nodes earlier = CLUSTERS.get(data);
         Path others;

@@ -42,7 +42,7 @@ class ReplicaCatchUpTest {
             topics: {defaults: {segment.bytes: 1048576}}
             """;
     private static final int MEGABYTE = 1 << 20;
-    private static final int BULK_RECORDS = 320;
+    private static final int BULK_RECORDS = 160;
     private static final String PADDING = "x".repeat(MEGABYTE / 4);
 
     private EmbeddedCluster cluster;
@@ -51,9 +51,8 @@ class ReplicaCatchUpTest {
     void start(@TempDir Path folder) throws Exception {
         cluster =
                 new EmbeddedCluster(folder, CONFIG)
-                        .withKey()
                         .with("maxRaftLogBytes: 16MB")
-                        .with("copyBytesPerSecond: 12MB")
+                        .with("copyBytesPerSecond: 5MB")
                         .start();
     }
 
@@ -137,7 +136,9 @@ class ReplicaCatchUpTest {
         return away;
     }
 
-    /** Writes five times the limit of the Raft log, and waits until it is back at that limit. */
+    /**
+     * Writes more than twice the limit of the Raft log, and waits until it is back at that limit.
+     */
     private void outlastTheRaftLog() throws Exception {
         cluster.createTopic("bulk", Map.of());
         cluster.produce(

@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
+import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A flipped bit in one of the broker's own logs costs what lies there, is said, and no more. */
+@SingleNode("A member with damage gives up its leadership")
 class DamagedStateTest {
     private static final int COUNT = 12;
 

@@ -68,7 +68,8 @@ final class MemberRelay implements AutoCloseable {
 
     // Guarded by this.
     private @Nullable String opened;
-    private @Nullable List<Protocol> confirmed;
+    private List<Protocol> encoded = List.of();
+    private String encodedText = "[]";
     private int checks;
     private int leader = -1;
     private long term = -1;
@@ -164,16 +165,17 @@ final class MemberRelay implements AutoCloseable {
                         .filter(it -> !it.name().equals(ListenerConfig.ADMIN))
                         .map(it -> new Protocol(it.name(), it.defaultPort(), it.secondPortOffset()))
                         .toList();
-        if (protocols.equals(confirmed) || !ready.getAsBoolean()) {
+        if (!ready.getAsBoolean()) {
             return; // The second check keeps a stop from emptying the list.
         }
-        String text = JSON.valueToTree(protocols).toString();
-        if (text.equals(before)) {
-            confirmed = protocols;
-        } else if (storing.compareAndSet(false, true)) {
+        if (!protocols.equals(encoded)) {
+            encoded = protocols;
+            encodedText = JSON.valueToTree(protocols).toString();
+        }
+        if (!encodedText.equals(before) && storing.compareAndSet(false, true)) {
             var _ =
                     definitions
-                            .replace(NAME, before, text)
+                            .replace(NAME, before, encodedText)
                             .whenComplete((_, _) -> storing.set(false));
         }
     }

@@ -132,7 +132,7 @@ public final class PluginHost implements AutoCloseable {
      * handles no commands.
      */
     public void followDesiredStates(Set<PluginKind> kinds) {
-        for (PluginSlot slot : slots.values()) {
+        for (PluginSlot slot : List.copyOf(slots.values())) {
             if (!kinds.contains(slot.descriptor().kind())) {
                 continue;
             }

@@ -9,6 +9,7 @@ import io.mortise.kernel.partition.core.DamagedRange;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ public final class ReplicaFaults {
 
     /** Describes a damaged range that has not been deleted since, or returns null. */
     @Nullable String describeDamage(Replicas replicas) {
-        for (Map.Entry<Replicas.Key, DamagedRange> entry : ranges.entrySet()) {
+        for (Map.Entry<Replicas.Key, DamagedRange> entry : List.copyOf(ranges.entrySet())) {
             Replica replica = replicas.find(entry.getKey());
             DamagedRange range = entry.getValue();
             if (replica != null && (range.to() < 0 || replica.committed().start() < range.to())) {

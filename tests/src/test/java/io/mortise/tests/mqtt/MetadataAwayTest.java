@@ -19,6 +19,7 @@ import io.mortise.protocol.mqtt.codec.Ping;
 import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.cluster.SingleNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -66,6 +67,7 @@ import java.util.function.Supplier;
  * would change metadata is refused in each protocol's retriable way, and works again, on the same
  * connections, when the majority is back.
  */
+@SingleNode("It uses metadata.carrier: ratis, which excludes a cluster")
 class MetadataAwayTest {
     private static final String CLUSTER = DataDirectory.newClusterId(new Random(11));
 

@@ -10,6 +10,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.RefusedException;
 import io.mortise.tests.cluster.PassiveEntry;
+import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,7 @@ class SessionIndexTest {
     }
 
     @Test
+    @SingleNode("A member finds the error only when it is elected")
     void anEngineThatIsNotThereIsRefused() {
         assertThatThrownBy(() -> start(data, ROCKSDB, "protocol-mqtt", "storage-segment"))
                 .isInstanceOf(RefusedException.class)
@@ -115,6 +117,7 @@ class SessionIndexTest {
     }
 
     @Test
+    @SingleNode("A cluster refuses to stop storage plugins")
     void itsPluginIsInUse() throws Exception {
         try (var broker = start(ROCKSDB)) {
             assertThatThrownBy(() -> broker.plugins().stop("storage-rocksdb"))

@@ -18,6 +18,6 @@ import java.lang.annotation.Target;
         matches = "true",
         disabledReason = "It applies only to a single node")
 public @interface SingleNode {
-    /** How a cluster differs. */
+    /** Returns the reason why the test does not apply to a cluster. */
     String value();
 }

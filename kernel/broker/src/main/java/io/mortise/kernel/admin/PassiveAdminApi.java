@@ -10,6 +10,7 @@ import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.admin.Administration;
+import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Operation;
 
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,12 @@ public final class PassiveAdminApi implements Administration {
     @Override
     public boolean authorized(byte[] token) {
         return logins.isAdminToken(token);
+    }
+
+    /** Accepts this node's token only, because no connection is relayed to a passive node. */
+    @Override
+    public boolean authorized(byte[] token, Connection connection) {
+        return authorized(token);
     }
 
     @Override

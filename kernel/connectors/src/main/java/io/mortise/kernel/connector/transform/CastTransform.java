@@ -106,11 +106,18 @@ final class CastTransform implements Transform {
             case INT16 -> whole(name, value, Short.MIN_VALUE, Short.MAX_VALUE);
             case INT32 -> whole(name, value, Integer.MIN_VALUE, Integer.MAX_VALUE);
             case INT64 -> whole(name, value, Long.MIN_VALUE, Long.MAX_VALUE);
-            case FLOAT32 -> new FloatNode(number(name, value).floatValue());
-            case FLOAT64 -> new DoubleNode(number(name, value).doubleValue());
+            case FLOAT32 -> finite(name, value, new FloatNode(number(name, value).floatValue()));
+            case FLOAT64 -> finite(name, value, new DoubleNode(number(name, value).doubleValue()));
             case BOOLEAN -> flag(name, value);
             case STRING -> new TextNode(value.asText());
         };
+    }
+
+    private static JsonNode finite(String name, JsonNode value, JsonNode result) {
+        if (Double.isInfinite(result.doubleValue())) {
+            throw unfit(name, value, "a number in the range of the floating-point type");
+        }
+        return result;
     }
 
     private static JsonNode whole(String name, JsonNode value, long least, long most) {

@@ -105,12 +105,27 @@ final class FieldTransforms {
             for (Map.Entry<String, JsonNode> field : object.properties()) {
                 String name = field.getKey();
                 if (stays.test(name)) {
-                    next.set(renames.getOrDefault(name, name), field.getValue());
+                    add(
+                            next,
+                            renames.getOrDefault(name, name),
+                            field.getValue(),
+                            "exclude or rename the other one");
                 }
             }
             record.set(side, next);
             return true;
         };
+    }
+
+    /** Adds a field, unless that would lose a different value of the same name. */
+    private static void add(ObjectNode object, String name, JsonNode value, String remedy) {
+        JsonNode other = object.get(name);
+        if (other == null || other.isNull()) {
+            object.set(name, value);
+        } else if (!value.isNull() && !value.equals(other)) {
+            throw new IllegalArgumentException(
+                    "two fields would have the name '" + name + "'; " + remedy);
+        }
     }
 
     /** Returns a transform that masks fields with an empty value or a given replacement. */
@@ -177,7 +192,7 @@ final class FieldTransforms {
             if (field.getValue().isObject()) {
                 flatten(name + delimiter, field.getValue(), delimiter, into);
             } else {
-                into.set(name, field.getValue());
+                add(into, name, field.getValue(), "choose another delimiter");
             }
         }
     }

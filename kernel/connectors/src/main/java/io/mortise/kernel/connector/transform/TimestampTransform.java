@@ -11,18 +11,22 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.Settings;
 
-import java.text.ParseException;
-import java.text.SimpleDateFormat;
+import org.jspecify.annotations.Nullable;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
-import java.util.TimeZone;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Converts timestamps between formatted strings and Unix time. In JSON, a date is a number of days,
- * a time is the milliseconds of the day, and a timestamp is milliseconds since the epoch.
+ * a time is the milliseconds of the day, and a timestamp is milliseconds since the epoch. A time or
+ * timestamp with a finer fraction is ISO 8601 text, which its {@link FieldType} also allows.
  */
-@SuppressWarnings("JavaUtilDate") // Patterns must behave as in Kafka.
 final class TimestampTransform implements Transform {
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -32,10 +36,8 @@ final class TimestampTransform implements Transform {
     private final TimeUnit unit;
     private final TypeChange types;
 
-    /** The date pattern, interpreted as by Kafka's transform, or empty if none is set. */
-    private final String pattern;
-
-    private final SimpleDateFormat format;
+    /** Null if the setting format is empty. */
+    private final @Nullable TimestampPattern pattern;
 
     TimestampTransform(Side side, Settings settings) {
         this.side = side;
@@ -49,10 +51,9 @@ final class TimestampTransform implements Transform {
                     case "Timestamp" -> TypeChange.set(side, field, FieldType.Kind.TIMESTAMP);
                     default -> TypeChange.drop(side, List.of(field));
                 };
-        pattern = settings.text("format");
-        format = new SimpleDateFormat(pattern, Locale.ROOT);
-        format.setTimeZone(TimeZone.getTimeZone("UTC"));
-        if (target.equals("string") && pattern.isEmpty()) {
+        String format = settings.text("format");
+        pattern = format.isEmpty() ? null : new TimestampPattern(format);
+        if (target.equals("string") && pattern == null) {
             throw new IllegalArgumentException("format is required if target.type is string");
         }
     }
@@ -77,32 +78,45 @@ final class TimestampTransform implements Transform {
         if (value.isNull() || value.isMissingNode()) {
             return NullNode.getInstance();
         }
-        long millis = millis(value);
+        try {
+            return toTarget(instant(value));
+        } catch (ArithmeticException | DateTimeException e) {
+            throw new IllegalArgumentException(
+                    "the timestamp " + value + " is out of range; check unix.precision", e);
+        }
+    }
+
+    private JsonNode toTarget(Instant time) {
+        boolean wholeMillis = time.getNano() % 1_000_000 == 0;
         return switch (target) {
-            case "string" -> new TextNode(format.format((Object) millis));
-            case "unix" -> new LongNode(unit.convert(millis, TimeUnit.MILLISECONDS));
-            case "Date" -> new LongNode(Math.floorDiv(millis, DAY_MILLIS));
-            case "Time" -> new LongNode(Math.floorMod(millis, DAY_MILLIS));
-            default -> new LongNode(millis);
+            case "string" -> new TextNode(Objects.requireNonNull(pattern).format(time));
+            case "unix" ->
+                    new LongNode(
+                            Math.addExact(
+                                    Math.multiplyExact(
+                                            time.getEpochSecond(),
+                                            unit.convert(1, TimeUnit.SECONDS)),
+                                    unit.convert(time.getNano(), TimeUnit.NANOSECONDS)));
+            case "Date" -> new LongNode(Math.floorDiv(time.toEpochMilli(), DAY_MILLIS));
+            case "Time" ->
+                    wholeMillis
+                            ? new LongNode(Math.floorMod(time.toEpochMilli(), DAY_MILLIS))
+                            : new TextNode(LocalTime.ofInstant(time, ZoneOffset.UTC).toString());
+            default ->
+                    wholeMillis ? new LongNode(time.toEpochMilli()) : new TextNode(time.toString());
         };
     }
 
-    private long millis(JsonNode value) {
+    private Instant instant(JsonNode value) {
         if (value.isIntegralNumber() && value.canConvertToLong()) {
-            return unit.toMillis(value.longValue());
+            return Instant.EPOCH.plus(value.longValue(), unit.toChronoUnit());
         }
         if (!value.isTextual()) {
             throw new IllegalArgumentException("a timestamp must be a string or an integer");
         }
-        if (pattern.isEmpty()) {
+        if (pattern == null) {
             throw new IllegalArgumentException("the timestamp is a string, but format is not set");
         }
-        try {
-            return format.parse(value.textValue()).getTime();
-        } catch (ParseException e) {
-            throw new IllegalArgumentException(
-                    "'" + value.textValue() + "' does not match the timestamp format " + pattern,
-                    e);
-        }
+        return pattern.parse(value.textValue());
     }
 }

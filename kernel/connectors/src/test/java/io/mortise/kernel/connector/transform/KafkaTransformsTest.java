@@ -99,9 +99,8 @@ class KafkaTransformsTest {
                 "TimestampConverter$Value field=at target.type=unix unix.precision=seconds",
                 "TimestampConverter$Value field=at target.type=Date",
                 "TimestampConverter$Value field=at target.type=Time",
-                "TimestampConverter$Value field=at target.type=Timestamp"
-                        + " unix.precision=microseconds",
-                "TimestampConverter$Value target.type=unix unix.precision=microseconds",
+                "TimestampConverter$Value field=at target.type=Timestamp unix.precision=seconds",
+                "TimestampConverter$Value target.type=unix unix.precision=seconds",
                 "HeaderFrom$Value fields=id,name headers=h1,h2 operation=copy",
                 "HeaderFrom$Value fields=id,where headers=h1,h2 operation=move",
                 "InsertHeader header=h value.literal=text",

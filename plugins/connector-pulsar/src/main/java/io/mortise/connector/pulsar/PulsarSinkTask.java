@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,7 @@ final class PulsarSinkTask implements SinkTask {
 
     private final TaskContext context;
     private final Settings settings;
-    private final Map<Route, Producer<byte[]>> producers = new HashMap<>();
+    private final Map<Route, Sender> producers = new HashMap<>();
     private @Nullable PulsarClient client;
 
     /** Null without deduplication: Pulsar names the producers and numbers their messages. */
@@ -57,6 +58,29 @@ final class PulsarSinkTask implements SinkTask {
      * Identifies a producer. One dead-letter partition may hold records of several origin topics.
      */
     private record Route(String origin, int partition, String producerName) {}
+
+    /**
+     * A producer whose batches hold only one key each, because a Key_Shared subscription gives a
+     * whole batch to the consumer of its first key. Pulsar's key-based batching would do that too,
+     * but reorders the records of different keys.
+     */
+    private static final class Sender {
+        private final Producer<byte[]> producer;
+        private byte @Nullable [] batchKey;
+
+        Sender(Producer<byte[]> producer) {
+            this.producer = producer;
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // Each message reports its own failure.
+        TypedMessageBuilder<byte[]> newMessage(byte @Nullable [] key) {
+            if (!Arrays.equals(key, batchKey)) {
+                producer.flushAsync();
+                batchKey = key;
+            }
+            return producer.newMessage();
+        }
+    }
 
     PulsarSinkTask(TaskContext context) {
         this.context = context;
@@ -82,12 +106,11 @@ final class PulsarSinkTask implements SinkTask {
         return settings.text("pulsar.topic").replace("${topic}", origin);
     }
 
-    private Producer<byte[]> producer(SinkRecord record)
-            throws RetriableException, InterruptedException {
+    private Sender producer(SinkRecord record) throws RetriableException, InterruptedException {
         var route =
                 new Route(
                         record.origin(), record.partition(), names == null ? "" : names.of(record));
-        Producer<byte[]> known = producers.get(route);
+        Sender known = producers.get(route);
         if (known != null) {
             return known;
         }
@@ -106,7 +129,7 @@ final class PulsarSinkTask implements SinkTask {
             // Pulsar drops a whole batch whose first message is a duplicate.
             builder.producerName(route.producerName()).enableBatching(false);
         }
-        Producer<byte[]> made = Connection.answer("cannot send to " + topic, builder.createAsync());
+        var made = new Sender(Connection.answer("cannot send to " + topic, builder.createAsync()));
         producers.put(route, made);
         return made;
     }
@@ -179,7 +202,8 @@ final class PulsarSinkTask implements SinkTask {
 
     private CompletableFuture<MessageId> send(SinkRecord record, Map<String, String> properties)
             throws RetriableException, InterruptedException {
-        TypedMessageBuilder<byte[]> message = producer(record).newMessage().value(record.value());
+        TypedMessageBuilder<byte[]> message =
+                producer(record).newMessage(record.key()).value(record.value());
         if (names != null) {
             message.sequenceId(record.offset());
         }

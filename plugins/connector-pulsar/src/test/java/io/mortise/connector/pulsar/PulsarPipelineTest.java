@@ -16,6 +16,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.Reader;
 import org.apache.pulsar.client.api.Schema;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Records to Pulsar and back, each once, though broker and Pulsar are started again. */
@@ -54,6 +59,49 @@ class PulsarPipelineTest {
             broker.awaitState("out", "RETRYING");
             pulsar.startAgain();
             assertThat(values("orders", 102)).hasSize(102).contains("late={\"id\": 101}");
+        }
+    }
+
+    @Test
+    void eachKeyReachesOneConsumerOfAKeySharedSubscription() throws Exception {
+        int count = 300;
+        Map<String, Set<String>> consumersByKey = new ConcurrentHashMap<>();
+        var missing = new CountDownLatch(count);
+        try (ConnectorBroker broker = ConnectorBroker.start(data, "connector-pulsar");
+                PulsarClient client = PulsarClient.builder().serviceUrl(pulsar.url()).build()) {
+            broker.topic("keys", 1);
+            List<String> sent = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                String key = "device-" + i / 2 % 20;
+                broker.produce("keys", key, Integer.toString(i));
+                sent.add(key + "=" + i);
+            }
+            for (String name : List.of("a", "b", "c")) {
+                client.newConsumer()
+                        .topic("keys")
+                        .subscriptionName("shared")
+                        .subscriptionType(SubscriptionType.Key_Shared)
+                        .messageListener(
+                                (_, message) -> {
+                                    consumersByKey
+                                            .computeIfAbsent(
+                                                    message.getKey(),
+                                                    _ -> ConcurrentHashMap.newKeySet())
+                                            .add(name);
+                                    missing.countDown();
+                                })
+                        .subscribe();
+            }
+            broker.connector(
+                    "out",
+                    "connector-pulsar",
+                    "keys",
+                    "{\"service.url\": \"%s\"}".formatted(pulsar.url()));
+
+            assertThat(missing.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(consumersByKey.values()).allSatisfy(it -> assertThat(it).hasSize(1));
+            assertThat(Set.copyOf(consumersByKey.values())).hasSizeGreaterThan(1);
+            assertThat(values("keys", count)).isEqualTo(sent);
         }
     }
 

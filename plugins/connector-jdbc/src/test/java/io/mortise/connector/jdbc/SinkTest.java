@@ -403,6 +403,49 @@ class SinkTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aKeyThatContradictsItsFieldIsRejected(Kind kind) throws Exception {
+        try (Carrying carrying =
+                new Carrying(kind, "id decimal(5,2) PRIMARY KEY, n int", "errors.tolerance=all")) {
+            carrying.send("1", "{\"id\": 1.0, \"n\": 1}")
+                    .send("2", "{\"id\": 7, \"n\": 2}")
+                    .send("{\"id\": 3}", "{\"id\": null, \"n\": 3}")
+                    .carry();
+            assertThat(carrying.rows("id, n")).containsExactly("1.00|1", "3.00|3");
+            assertThat(carrying.rejected())
+                    .singleElement()
+                    .asString()
+                    .contains("key and its value differ in column 'id'", "pk.mode=record_value");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aMissingPartitionIsRetriedAndRejectsNoRecord(Kind kind) throws Exception {
+        boolean postgres = kind == Kind.POSTGRESQL;
+        try (Carrying carrying = new Carrying(kind, "", "errors.tolerance=all")) {
+            String table = carrying.table;
+            carrying.database.execute(
+                    "CREATE TABLE %s (id int PRIMARY KEY) PARTITION BY RANGE (id) %s"
+                            .formatted(
+                                    table, postgres ? "" : "(PARTITION a VALUES LESS THAN (1))"));
+            carrying.send("5", "{}");
+            carrying.run.start();
+            assertThatThrownBy(() -> carrying.run.put(1))
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageContaining("no partition");
+            carrying.run.stop();
+            carrying.database.execute(
+                    postgres
+                            ? "CREATE TABLE %1$sb PARTITION OF %1$s DEFAULT".formatted(table)
+                            : "ALTER TABLE %s ADD PARTITION (PARTITION b VALUES LESS THAN (9))"
+                                    .formatted(table));
+            assertThat(carrying.carry().rows("id")).containsExactly("5");
+            assertThat(carrying.rejected()).isEmpty();
+        }
+    }
+
     @Test
     void anAmbiguousKeyAndOverlongUtf8AreRejected() throws Exception {
         try (Carrying carrying =

@@ -97,6 +97,30 @@ class SourceTest {
                         + " '10:00', 2026, '{\"x\":[1,2.5]}', 'it''s', x'00ff', '\\\\ 😀', NULL)");
     }
 
+    @Test
+    void outputSettingsOfPostgreSqlChangeNoValue() throws Exception {
+        TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
+        database.execute(
+                "CREATE TABLE " + table + " (id int PRIMARY KEY, f float8, i interval, b bytea[])",
+                "INSERT INTO "
+                        + table
+                        + " VALUES (1, 0.1::float8 + 0.2, '1 year -2 days',"
+                        + " ARRAY['\\x00ff'::bytea])",
+                "CREATE ROLE " + table + " LOGIN SUPERUSER",
+                "ALTER ROLE " + table + " SET extra_float_digits = 0",
+                "ALTER ROLE " + table + " SET intervalstyle = sql_standard",
+                "ALTER ROLE " + table + " SET bytea_output = escape",
+                "ALTER ROLE " + table + " SET datestyle = German");
+        try (SourceHarness source = harness(database, "mode=bulk", "connection.user=" + table);
+                SourceRun run = source.task()) {
+            bring(run, 1);
+            assertThat(text(source.records().getFirst().value()))
+                    .isEqualTo(
+                            "{\"id\":1,\"f\":0.30000000000000004,\"i\":\"1 year -2"
+                                    + " days\",\"b\":[\"\\\\x00ff\"]}");
+        }
+    }
+
     private void roundTrip(Kind kind, String columns, String rows) throws Exception {
         TestDatabase database = TestDatabase.of(kind);
         String copy = table + "copy";

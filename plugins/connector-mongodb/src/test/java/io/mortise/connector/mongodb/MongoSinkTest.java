@@ -14,6 +14,7 @@ import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.ValidationOptions;
 
 import io.mortise.connector.mongodb.sink.MongoSink;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.SettingFault;
@@ -79,6 +80,39 @@ class MongoSinkTest {
                     .map(it -> it.source().offset() + ": " + it.why())
                     .toList();
         }
+    }
+
+    @Test
+    void aKeyThatContradictsTheValuesIdIsRejected() throws Exception {
+        assertThat(
+                        carry(
+                                Map.of("document.id.strategy", "key"),
+                                "hall",
+                                "{\"_id\": \"pump-7\"}",
+                                "7",
+                                "{\"_id\": 7}",
+                                "{\"id\": 8}",
+                                "{\"_id\": 8}"))
+                .singleElement()
+                .asString()
+                .startsWith("0: the value's _id differs");
+        assertThat(server.collection(topic).countDocuments()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "capped: true, size: 100000 | capped",
+                "viewOn: \"other\", pipeline: [] | view",
+                "timeseries: {timeField: \"t\"} | time-series"
+            })
+    void aCollectionThatTakesNoWritesFailsTheSinkAndRejectsNoRecord(String options, String named) {
+        server.database()
+                .runCommand(BsonDocument.parse("{create: '%s', %s}".formatted(topic, options)));
+        assertThatThrownBy(() -> carry(Map.of(), null, "{\"n\": 1}"))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(named);
     }
 
     /** Writes a timestamp with microseconds and one without, and returns the stored values. */

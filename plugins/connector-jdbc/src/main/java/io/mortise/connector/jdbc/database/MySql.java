@@ -95,6 +95,7 @@ final class MySql extends Dialect {
                     1290, // read-only
                     1317, // interrupted
                     1412, // table definition has changed
+                    1526, // no partition for the value yet
                     1615, // statement needs to be prepared again
                     1792, // read-only transaction
                     1836, // read-only mode
@@ -114,7 +115,6 @@ final class MySql extends Dialect {
                     1366, // invalid character or number
                     1411, // invalid function argument
                     1416, // not a geometry
-                    1526, // no partition for the value
                     1644, // error raised by a trigger
                     1690, // out of range
                     3819, // check constraint

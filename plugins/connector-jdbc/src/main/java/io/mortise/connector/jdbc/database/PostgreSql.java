@@ -8,6 +8,7 @@ import io.mortise.connector.jdbc.driver.DriverKind;
 import io.mortise.spi.connector.FieldType;
 
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
 
 import java.sql.Array;
 import java.sql.Connection;
@@ -96,6 +97,10 @@ final class PostgreSql extends Dialect {
                     + LOCK_SECONDS
                     + "s', false) WHERE current_setting('lock_timeout') = '0'";
 
+    /** Overrides the output settings of the database or user, which would change values. */
+    private static final String OUTPUT_SETTINGS =
+            "SET extra_float_digits = 3; SET IntervalStyle = postgres; SET bytea_output = hex";
+
     private static final int HEADER = 4; // added to PostgreSQL's type modifiers
     private static final int MICROSECONDS = 6;
     private static final int MAX_PRECISION = 1_000;
@@ -137,6 +142,7 @@ final class PostgreSql extends Dialect {
         connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         try (Statement statement = connection.createStatement()) {
             statement.execute(LOCK_TIMEOUT);
+            statement.execute(OUTPUT_SETTINGS);
         }
     }
 
@@ -291,7 +297,23 @@ final class PostgreSql extends Dialect {
         return state == null
                 || Stream.of("08", "40", "53", "57", "58").anyMatch(state::startsWith)
                 || RETRIABLE.contains(state)
+                || lacksPartition(failure)
                 || String.valueOf(failure.getMessage()).contains("cached plan must not change");
+    }
+
+    /**
+     * Returns true if a table has no partition for a row. The SQLSTATE is that of a violated check
+     * constraint, and the message depends on the server's language.
+     */
+    private static boolean lacksPartition(SQLException failure) {
+        for (SQLException next = failure; next != null; next = next.getNextException()) {
+            if (next instanceof PSQLException server
+                    && server.getServerErrorMessage() != null
+                    && "ExecFindPartition".equals(server.getServerErrorMessage().getRoutine())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns true for data exceptions, constraint violations and errors raised by triggers. */
@@ -299,6 +321,7 @@ final class PostgreSql extends Dialect {
     public boolean rowAtFault(SQLException failure) {
         String state = failure.getSQLState();
         return state != null
+                && !lacksPartition(failure)
                 && (state.startsWith("22")
                         || state.startsWith("23")
                         || state.equals("21000") // two keys are equal in the database

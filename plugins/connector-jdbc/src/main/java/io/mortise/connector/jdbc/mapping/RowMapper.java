@@ -15,12 +15,14 @@ import io.mortise.spi.connector.SinkRecord;
 
 import org.jspecify.annotations.Nullable;
 
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Maps records whose values are JSON objects to rows of one table. Performs no I/O. */
@@ -166,7 +168,7 @@ public final class RowMapper {
                                 + name
                                 + "' (unknown.fields is reject)");
             }
-        } else if (!given.get(place)) { // a value from the record's key takes precedence
+        } else if (!given.get(place)) {
             Column column = table.columns().get(place);
             String repeating = document.repeating().get(name);
             if (repeating != null && column.kind() == Column.Kind.JSON) {
@@ -180,6 +182,40 @@ public final class RowMapper {
         } else if (!keys.contains(table.columns().get(place).name())) {
             throw new RecordMappingException(
                     "column '" + table.columns().get(place).name() + "' is given twice");
+        } else if (!value.isNull()) {
+            requireSameAsKey(table.columns().get(place), found[place], value, document.type(name));
+        }
+    }
+
+    /** Rejects a field whose column already has another value from the key. */
+    private void requireSameAsKey(
+            Column column, @Nullable Object key, JsonNode field, @Nullable FieldType type)
+            throws RecordMappingException {
+        if (same(column, key, values.convert(column, field, type))) {
+            return;
+        }
+        throw new RecordMappingException(
+                settings.keyMode() == KeyMode.RECORD_KEY
+                        ? "the record's key and its value differ in column '"
+                                + column.name()
+                                + "'; set pk.mode=record_value to use the value's, or rename or"
+                                + " exclude the field with ReplaceField"
+                        : "column '" + column.name() + "' is given twice");
+    }
+
+    private static boolean same(Column column, @Nullable Object one, @Nullable Object other) {
+        if (Objects.deepEquals(one, other)) {
+            return true;
+        }
+        if (!(one instanceof String first && other instanceof String second)) {
+            return false;
+        }
+        try {
+            return column.kind() == Column.Kind.DECIMAL
+                    ? new BigDecimal(first).compareTo(new BigDecimal(second)) == 0
+                    : column.type().equals("uuid") && first.equalsIgnoreCase(second);
+        } catch (NumberFormatException notFinite) {
+            return false;
         }
     }
 

@@ -46,7 +46,29 @@ public final class Failures {
     /** A transaction exceeds its size limit or the server's cache, or a command exceeds 16 MiB. */
     private static final Set<Integer> TOO_LARGE = Set.of(257, 388, 10334);
 
+    /**
+     * The named codes of write errors that a document causes, such as an invalid value, a path that
+     * cannot be updated, a changed _id, a validator, and arrays that cannot be indexed together.
+     */
+    private static final Set<Integer> DOCUMENT =
+            Set.of(2, 9, 14, 15, 22, 28, 40, 52, 53, 55, 56, 57, 61, 66, 121, 171, 241, 282);
+
+    /** Higher codes name one assertion of the server, nearly always about a document. */
+    private static final int LAST_NAMED_CODE = 10_000;
+
+    /** The size of a capped collection's document cannot change, and a quota is exceeded. */
+    private static final Set<Integer> COLLECTION = Set.of(10003, 12501);
+
     private Failures() {}
+
+    /**
+     * Returns true if a write failed because of its document. Otherwise the collection takes no
+     * such writes at all, as a view does, and rejecting the record would skip all records.
+     */
+    public static boolean documentAtFault(BulkWriteError error) {
+        int code = error.getCode();
+        return code > LAST_NAMED_CODE ? !COLLECTION.contains(code) : DOCUMENT.contains(code);
+    }
 
     /** Returns true if writing less at once may succeed. */
     public static boolean tooLarge(RuntimeException failure) {

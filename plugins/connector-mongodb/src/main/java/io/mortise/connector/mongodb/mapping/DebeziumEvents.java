@@ -50,6 +50,7 @@ final class DebeziumEvents {
                     // The key does not tell a 64-bit _id from a 32-bit one, but the document does.
                     id = after.get(Documents.ID, id);
                 }
+                Documents.requireOwnIdKept(id, after);
                 boolean partial = TypedValues.removeUnchanged(after, rowTypes);
                 conversion.apply(after);
                 yield partial ? Documents.updateExisting(id, after) : Documents.replace(id, after);

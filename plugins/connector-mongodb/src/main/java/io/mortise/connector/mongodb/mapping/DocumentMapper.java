@@ -130,6 +130,7 @@ public final class DocumentMapper {
                     case SinkSettings.BY_FIELDS -> fields(document);
                     default -> document.get(Documents.ID);
                 };
+        Documents.requireOwnIdKept(id, document);
         // Types are applied after the id is taken, so that they never change which document is
         // meant.
         boolean ownId = id.equals(document.get(Documents.ID));

@@ -50,6 +50,43 @@ final class Documents {
         return new BsonDocument(ID, id);
     }
 
+    /**
+     * Rejects a document whose own {@code _id} would be lost. It is not lost if the new id, or a
+     * field of it, has the same value or is that value as text.
+     */
+    static void requireOwnIdKept(BsonValue id, BsonDocument document)
+            throws RecordMappingException {
+        BsonValue own = document.get(ID);
+        if (own == null
+                || own.isNull()
+                || same(id, own)
+                || (id instanceof BsonDocument parts
+                        && parts.values().stream().anyMatch(part -> same(part, own)))) {
+            return;
+        }
+        throw new RecordMappingException(
+                "the value's _id differs from the _id that the record's key or "
+                        + SinkSettings.ID_FIELDS
+                        + " gives; rename or exclude the field with ReplaceField, or use it with "
+                        + SinkSettings.ID_STRATEGY
+                        + "="
+                        + SinkSettings.BY_POSITION);
+    }
+
+    private static boolean same(BsonValue one, BsonValue other) {
+        return one.equals(other) || asText(one).equals(asText(other));
+    }
+
+    /** Returns the text of a value that a key of plain text can stand for, or else the value. */
+    private static Object asText(BsonValue value) {
+        return switch (value.getBsonType()) {
+            case STRING -> value.asString().getValue();
+            case INT32, INT64 -> Long.toString(value.asNumber().longValue());
+            case OBJECT_ID -> value.asObjectId().getValue().toHexString();
+            default -> value;
+        };
+    }
+
     static WriteModel<BsonDocument> insert(BsonValue id, BsonDocument document)
             throws RecordMappingException {
         if (hasZeroTimestamp(document)) {

@@ -179,6 +179,9 @@ final class SinkDatabase implements AutoCloseable {
                 throw e;
             }
             BulkWriteError error = e.getWriteErrors().getFirst();
+            if (!Failures.documentAtFault(error)) {
+                throw e;
+            }
             throw new RefusedWriteException(
                     places.get(error.getIndex()), Failures.duplicate(error), Failures.text(error));
         }

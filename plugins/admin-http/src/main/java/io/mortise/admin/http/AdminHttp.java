@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.admin.http;
 
-import io.mortise.connections.http.BodyMemory;
-import io.mortise.connections.http.UnsentResponses;
+import io.mortise.connections.http.HttpPipeline;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.AdminProvider;
 import io.mortise.spi.admin.PassiveAdminContext;
@@ -13,12 +12,9 @@ import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
 /** The entry point of the plugin, which opens the listener {@code admin}. */
@@ -77,12 +73,17 @@ public final class AdminHttp implements AdminProvider, PassiveAdminProvider {
         private final ChannelGroup streams =
                 new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
         private final KernelServices kernel;
-        private final UnsentResponses unsent;
+        private final HttpPipeline http;
         private final int maxBodyBytes;
 
         Server(KernelServices kernel, PluginConfig config) {
             this.kernel = kernel;
-            this.unsent = new UnsentResponses(kernel.memory());
+            this.http =
+                    new HttpPipeline(
+                            kernel.memory(),
+                            AdminHttp::heapLimit,
+                            (status, why) ->
+                                    Responses.problem(status, why.reason(), why.message()));
             this.maxBodyBytes =
                     Math.toIntExact(Math.min(Integer.MAX_VALUE, config.integer("maxBodyBytes")));
         }
@@ -93,27 +94,18 @@ public final class AdminHttp implements AdminProvider, PassiveAdminProvider {
          * @param persistent false to close the connection after its first response
          */
         void addHandlers(Connection connection, boolean persistent) {
-            ChannelPipeline pipeline = connection.channel().pipeline();
             var callers =
                     new CallerResolver(kernel.administration(), kernel.security(), connection);
-            var gate = new CallerGate(callers);
-            var bodies =
-                    new BodyMemory(
-                            kernel.memory(),
-                            maxBodyBytes,
-                            AdminHttp::heapLimit,
-                            (status, why) ->
-                                    Responses.problem(status, why.reason(), why.message()));
-            pipeline.addLast(unsent.newHandler());
-            pipeline.addLast(new HttpServerCodec());
-            pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
-            pipeline.addLast(new WebSocketUpgrades(connection, connections));
-            pipeline.addLast(gate);
-            pipeline.addLast(bodies);
-            pipeline.addLast(new RequestAggregator(maxBodyBytes));
-            pipeline.addLast(
-                    new ResourceHandler(
-                            kernel, callers, gate::caller, streams, bodies, unsent, persistent));
+            var stages =
+                    http.addTo(
+                            connection,
+                            callers,
+                            new RequestAggregator(maxBodyBytes),
+                            new WebSocketUpgrades(connection, connections));
+            connection
+                    .channel()
+                    .pipeline()
+                    .addLast(new ResourceHandler(kernel, callers, stages, streams, persistent));
         }
 
         @Override

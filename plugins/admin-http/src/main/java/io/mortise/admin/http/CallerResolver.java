@@ -2,25 +2,55 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.admin.http;
 
-import io.mortise.spi.Refusal;
+import io.mortise.connections.http.Authorization;
+import io.mortise.connections.http.LoginGate;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.admin.Administration.Caller;
 import io.mortise.spi.protocol.Connection;
-import io.mortise.spi.security.Admission;
-import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Security;
-import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.QueryStringDecoder;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 /**
  * Resolves the credentials of one connection's requests to callers. Used on the connection's event
  * loop.
  */
-record CallerResolver(Administration administration, Security security, Connection connection) {
+record CallerResolver(Administration administration, Security security, Connection connection)
+        implements LoginGate.Login<Caller> {
+    static final String LOGIN = "/api/v1/login";
+
+    /** Returns true for health checks, the login and the console's files. */
+    static boolean isPublic(String path) {
+        return path.equals(LOGIN) || !(path.startsWith("/api/") || path.equals("/metrics"));
+    }
+
+    @Override
+    public void decide(HttpRequest request, LoginGate.Decision<Caller> decision) {
+        if (isPublic(new QueryStringDecoder(request.uri()).rawPath())) {
+            decision.admitPublic();
+            return;
+        }
+        Consumer<@Nullable Caller> conclude =
+                caller -> {
+                    if (caller == null) {
+                        decision.refuse(Responses.unauthorized());
+                    } else {
+                        decision.admit(caller);
+                    }
+                };
+        Authorization shown = Authorization.of(request);
+        Caller known = shown == null ? null : known(shown);
+        if (shown == null || known != null) {
+            conclude.accept(known);
+        } else {
+            authenticate(shown, conclude);
+        }
+    }
+
     /**
      * Returns the caller for the admin token or a session token, or null for any other credentials.
      */
@@ -34,23 +64,14 @@ record CallerResolver(Administration administration, Security security, Connecti
     }
 
     /**
-     * Passes the credentials to the broker's authenticators. Calls {@code told} with the caller, or
-     * with null if authentication fails, but never before this method returns.
+     * Passes the credentials to the broker's authenticators. Calls {@code callback} with the
+     * caller, or with null if authentication fails, but never before this method returns.
      */
-    void authenticate(Authorization shown, Consumer<@Nullable Caller> told) {
-        Channel channel = connection.channel();
-        InetSocketAddress remote = connection.remote();
-        security.authenticate(
-                new Credentials(shown.user(), shown.secret(), "", "http", remote),
-                () -> !channel.isActive(),
-                channel.eventLoop(),
-                // Unknown credentials are rejected here, although other protocols admit such
-                // clients anonymously.
-                (@Nullable Admission admission, @Nullable Refusal _) ->
-                        told.accept(
-                                admission == null || admission.principal().anonymous()
-                                        ? null
-                                        : new Caller(admission.principal(), host())));
+    void authenticate(Authorization shown, Consumer<@Nullable Caller> callback) {
+        shown.authenticate(
+                security,
+                connection,
+                user -> callback.accept(user == null ? null : new Caller(user, host())));
     }
 
     private String host() {

@@ -4,6 +4,7 @@ package io.mortise.admin.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connections.http.Authorization;
 import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.Reason;
 import io.mortise.spi.admin.Administration.Caller;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.admin.http;
 
+import io.mortise.connections.http.Authorization;
 import io.mortise.spi.admin.PassiveAdminContext;
 import io.mortise.spi.protocol.Connection;
 import io.netty.buffer.ByteBuf;
@@ -86,8 +87,9 @@ final class PassiveRouter extends ByteToMessageDecoder {
             case "/metrics" -> true;
             case "/api/v1/cluster" ->
                     request.method().equals(HttpMethod.GET) && !mayHaveSession(request);
-            case CallerGate.LOGIN -> false;
-            default -> CallerGate.isPublic(path) && !WebSocketUpgrades.asksForWebSocket(request);
+            case CallerResolver.LOGIN -> false;
+            default ->
+                    CallerResolver.isPublic(path) && !WebSocketUpgrades.asksForWebSocket(request);
         };
     }
 

@@ -5,6 +5,8 @@ package io.mortise.admin.http;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.mortise.connections.http.BodyMemory;
+import io.mortise.connections.http.HttpPipeline;
+import io.mortise.connections.http.LoginGate;
 import io.mortise.connections.http.UnsentResponses;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Registration;
@@ -23,7 +25,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     private final KernelServices kernel;
     private final Administration administration;
     private final CallerResolver callers;
-    private final Supplier<@Nullable Caller> caller;
+    private final LoginGate<Caller> gate;
     private final ChannelGroup streams;
     private final BodyMemory bodies;
     private final UnsentResponses unsent;
@@ -55,25 +56,22 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     /**
      * Creates the handler for one connection.
      *
-     * @param caller supplies the caller of the current request, or null if the request is public
      * @param streams the plugin's connections that carry event streams
      * @param persistent false to close the connection after its first response
      */
     ResourceHandler(
             KernelServices kernel,
             CallerResolver callers,
-            Supplier<@Nullable Caller> caller,
+            HttpPipeline.Stages<Caller> stages,
             ChannelGroup streams,
-            BodyMemory bodies,
-            UnsentResponses unsent,
             boolean persistent) {
         this.kernel = kernel;
         this.administration = kernel.administration();
         this.callers = callers;
-        this.caller = caller;
+        this.gate = stages.gate();
         this.streams = streams;
-        this.bodies = bodies;
-        this.unsent = unsent;
+        this.bodies = stages.bodies();
+        this.unsent = stages.unsent();
         this.persistent = persistent;
     }
 
@@ -103,7 +101,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private void answer(
             ChannelHandlerContext context, FullHttpRequest request, QueryStringDecoder uri) {
-        Caller who = caller.get();
+        Caller who = gate.result();
         if (who == null) {
             send(context, request, handlePublic(request, uri.rawPath()));
         } else if (uri.rawPath().equals("/metrics")) {
@@ -122,7 +120,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
         HttpMethod method = request.method();
         if (path.equals("/health/live") || path.equals("/health/ready")) {
             return completedFuture(health(path));
-        } else if (path.equals(CallerGate.LOGIN) && method.equals(HttpMethod.POST)) {
+        } else if (path.equals(CallerResolver.LOGIN) && method.equals(HttpMethod.POST)) {
             byte[] body = ByteBufUtil.getBytes(request.content());
             return administration
                     .logIn(body, callers.connection().remote())

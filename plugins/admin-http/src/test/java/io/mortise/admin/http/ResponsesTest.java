@@ -54,10 +54,10 @@ class ResponsesTest {
 
     @Test
     void theApiAndMetricsAreNotForEverybody() {
-        assertThat(CallerGate.isPublic("/health/live")).isTrue();
-        assertThat(CallerGate.isPublic("/api/v1/login")).isTrue();
-        assertThat(CallerGate.isPublic("/api/v1/login-links")).isFalse();
-        assertThat(CallerGate.isPublic("/api/v1/health")).isFalse();
-        assertThat(CallerGate.isPublic("/metrics")).isFalse();
+        assertThat(CallerResolver.isPublic("/health/live")).isTrue();
+        assertThat(CallerResolver.isPublic("/api/v1/login")).isTrue();
+        assertThat(CallerResolver.isPublic("/api/v1/login-links")).isFalse();
+        assertThat(CallerResolver.isPublic("/api/v1/health")).isFalse();
+        assertThat(CallerResolver.isPublic("/metrics")).isFalse();
     }
 }

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -82,6 +84,39 @@ final class RestApiTest {
         assertThat(response.statusCode()).isEqualTo(401);
         assertThat(response.headers().firstValue("Connection")).contains("close");
         assertThat(response.body()).contains("\"error_code\":401", "admin.token");
+    }
+
+    @Test
+    void aLargeBodyIsChargedToTheMemoryBudgetUntilItIsAnswered() throws Exception {
+        byte[] body = (" ".repeat(900_000) + "{}").getBytes(UTF_8);
+        String head =
+                "POST /connectors HTTP/1.1\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n"
+                        .formatted(
+                                Files.readString(folder.resolve("data/admin.token")).strip(),
+                                body.length);
+        try (var socket =
+                new Socket(
+                        InetAddress.getLoopbackAddress(), broker.broker().port("kafka-connect"))) {
+            socket.getOutputStream().write(head.getBytes(UTF_8));
+            socket.getOutputStream().write(body, 0, body.length - 1);
+            ConnectorBroker.await(
+                    () -> reservedBytes() >= body.length, () -> "no memory is reserved");
+
+            socket.getOutputStream().write(body, body.length - 1, 1);
+            assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8))
+                    .isEqualTo("HTTP/1.1 400");
+            ConnectorBroker.await(() -> reservedBytes() == 0, () -> "the memory stays reserved");
+        }
+    }
+
+    private static double reservedBytes() {
+        return broker.broker()
+                .administration()
+                .metrics()
+                .lines()
+                .filter(line -> line.startsWith("mortise_memory_transit_bytes"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
     }
 
     @Test

@@ -2,18 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafkaconnect.rest;
 
+import io.mortise.connections.http.HttpPipeline;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.AdminProvider;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
 /** Entry point of the REST API, which opens the listener {@code kafka-connect}. */
@@ -26,24 +24,27 @@ public final class ConnectRest implements AdminProvider {
     public Protocol start(AdminContext context) {
         ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
         var api = new Api(context.broker().clusterId());
+        var http =
+                new HttpPipeline(
+                        context.broker().memory(),
+                        _ -> MAX_BODY_BYTES,
+                        (status, why) -> Answer.error(status.code(), why.message()).response());
         context.listen(
                 new ListenerSpec(
                         "kafka-connect", DEFAULT_PORT, Detector.ANY, FIRST_FRAME_TIMEOUT_SECONDS),
-                connection -> accept(context, api, connections, connection));
+                connection -> {
+                    connections.add(connection.channel());
+                    accept(context, api, http, connection);
+                });
         return new Running(connections);
     }
 
     private static void accept(
-            AdminContext context, Api api, ChannelGroup connections, Connection connection) {
-        connections.add(connection.channel());
-        ChannelPipeline pipeline = connection.channel().pipeline();
-        var gate =
-                new CallerGate(context.administration(), context.broker().security(), connection);
-        pipeline.addLast(new HttpServerCodec());
-        pipeline.addLast(new FlowControlHandler()); // one read may contain several requests
-        pipeline.addLast(gate);
-        pipeline.addLast(new HttpObjectAggregator(MAX_BODY_BYTES));
-        pipeline.addLast(new RequestHandler(context, api, gate::caller));
+            AdminContext context, Api api, HttpPipeline http, Connection connection) {
+        var login =
+                new RestLogin(context.administration(), context.broker().security(), connection);
+        var stages = http.addTo(connection, login, new HttpObjectAggregator(MAX_BODY_BYTES));
+        connection.channel().pipeline().addLast(new RequestHandler(context, api, stages));
     }
 
     /** The running REST API, which closes its connections when it is drained or closed. */

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafkaconnect.rest;
 
+import io.mortise.connections.http.HttpPipeline;
+import io.mortise.connections.http.UnsentResponses;
+import io.mortise.spi.Registration;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.Administration.Caller;
 import io.netty.buffer.ByteBufUtil;
@@ -18,48 +21,64 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.function.Supplier;
+import java.util.Objects;
 
 /**
  * Handles the complete requests of one connection in order. Each request runs off the event loop,
- * and reading is paused until it is answered.
+ * and reading is paused until its response is written.
  */
 final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
     private final AdminContext context;
     private final Api api;
-    private final Supplier<Caller> caller;
+    private final HttpPipeline.Stages<Caller> stages;
 
-    RequestHandler(AdminContext context, Api api, Supplier<Caller> caller) {
+    RequestHandler(AdminContext context, Api api, HttpPipeline.Stages<Caller> stages) {
         this.context = context;
         this.api = api;
-        this.caller = caller;
+        this.stages = stages;
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext channel, FullHttpRequest request) {
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         if (!request.decoderResult().isSuccess()) {
-            send(channel, false, Answer.error(400, "not an HTTP/1.1 request"));
+            send(channel, false, Answer.error(400, "not an HTTP/1.1 request").response());
             return;
         }
         var uri = new QueryStringDecoder(request.uri());
         String method = request.method().name();
         byte[] body = ByteBufUtil.getBytes(request.content());
-        var broker = new BrokerRequests(context.administration(), caller.get());
+        Caller caller = Objects.requireNonNull(stages.gate().result());
+        var call =
+                new Call(method, uri, body, new BrokerRequests(context.administration(), caller));
+        Registration reserved = stages.bodies().take();
         channel.channel().config().setAutoRead(false);
         context.scheduler()
                 .execute(
                         () -> {
-                            Answer answer = answer(new Call(method, uri, body, broker));
-                            channel.executor()
-                                    .execute(
-                                            () -> {
-                                                send(channel, keepAlive, answer);
-                                                channel.channel().config().setAutoRead(true);
-                                            });
+                            try (reserved) {
+                                FullHttpResponse response = answer(call).response();
+                                channel.executor()
+                                        .execute(
+                                                () ->
+                                                        send(
+                                                                channel,
+                                                                keepAlive,
+                                                                ifRoom(call, response)));
+                            }
                         });
+    }
+
+    /** Replaces the response to a read, which can be repeated, if it does not fit into memory. */
+    private FullHttpResponse ifRoom(Call call, FullHttpResponse response) {
+        if (!call.method().equals("GET")
+                || stages.unsent().hasRoom(response.content().readableBytes())) {
+            return response;
+        }
+        response.release();
+        return Answer.error(503, UnsentResponses.NO_ROOM.message()).response();
     }
 
     private Answer answer(Call call) {
@@ -73,11 +92,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    private static void send(ChannelHandlerContext channel, boolean keepAlive, Answer answer) {
-        FullHttpResponse response = answer.response();
+    private static void send(
+            ChannelHandlerContext channel, boolean keepAlive, FullHttpResponse response) {
         if (keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
-            channel.writeAndFlush(response);
+            channel.writeAndFlush(response)
+                    .addListener(_ -> channel.channel().config().setAutoRead(true));
         } else {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);

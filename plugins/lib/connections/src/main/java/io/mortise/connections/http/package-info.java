@@ -1,6 +1,9 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Keeps the request bodies and responses of HTTP listeners within the broker's memory budget. */
+/**
+ * What HTTP listeners share: the pipeline, the login before a body is read, and the memory budget
+ * for bodies and responses.
+ */
 @NullMarked
 package io.mortise.connections.http;
 

@@ -2,19 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
-import io.mortise.connections.http.BodyMemory;
-import io.mortise.connections.http.UnsentResponses;
+import io.mortise.connections.http.HttpPipeline;
 import io.mortise.spi.Registration;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.ProtocolContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
 /** An HTTP listener of the plugin. */
@@ -27,7 +23,7 @@ public final class HttpListener implements AutoCloseable {
     private final ChannelGroup connections =
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final RequestPermits turns = new RequestPermits();
-    private final UnsentResponses unsent;
+    private final HttpPipeline http;
     private final Registration listener;
 
     /**
@@ -39,27 +35,23 @@ public final class HttpListener implements AutoCloseable {
     public HttpListener(ProtocolContext context, String name, int port, Responder responder) {
         this.context = context;
         this.responder = responder;
-        this.unsent = new UnsentResponses(context.broker().memory());
+        this.http =
+                new HttpPipeline(
+                        context.broker().memory(),
+                        _ -> Runtime.getRuntime().maxMemory() / 12,
+                        RequestHandler::refusedBody);
         ListenerSpec spec = new ListenerSpec(name, port, Detector.ANY, FIRST_FRAME_TIMEOUT_SECONDS);
         this.listener = context.listen(spec, this::accept);
     }
 
     private void accept(Connection connection) {
         connections.add(connection.channel());
-        ChannelPipeline pipeline = connection.channel().pipeline();
-        var gate = new LoginGate(responder, context.scheduler(), connection);
-        var bodies =
-                new BodyMemory(
-                        context.broker().memory(),
-                        MAX_BODY_BYTES,
-                        _ -> Runtime.getRuntime().maxMemory() / 12,
-                        RequestHandler::refusedBody);
-        pipeline.addLast(unsent.newHandler());
-        pipeline.addLast(new HttpServerCodec());
-        pipeline.addLast(new FlowControlHandler()); // one read may bring several requests
-        pipeline.addLast(gate, bodies);
-        pipeline.addLast(new HttpObjectAggregator(MAX_BODY_BYTES));
-        pipeline.addLast(new RequestHandler(context.scheduler(), gate, bodies, turns, unsent));
+        var login = new ResponderLogin(responder, context.scheduler(), connection);
+        var stages = http.addTo(connection, login, new HttpObjectAggregator(MAX_BODY_BYTES));
+        connection
+                .channel()
+                .pipeline()
+                .addLast(new RequestHandler(context.scheduler(), stages, turns));
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.connections.http.Authorization;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,9 +25,6 @@ import java.util.concurrent.CompletableFuture;
  * 7617) or a bearer token (RFC 6750).
  */
 public final class Logins {
-    private static final String BASIC = "Basic ";
-    private static final String BEARER = "Bearer ";
-
     private final Security security;
     private final UserStore users;
     private final VirtualHosts hosts;
@@ -45,25 +42,15 @@ public final class Logins {
      * @throws ApiException 401
      */
     Caller login(@Nullable String authorization, InetSocketAddress remote, EventLoop loop) {
-        if (authorization == null) {
+        Authorization shown = Authorization.parse(authorization);
+        if (shown == null) {
             throw refused();
-        } else if (authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            String token = authorization.substring(BEARER.length()).trim();
-            byte[] password = token.getBytes(StandardCharsets.UTF_8);
+        }
+        String name = shown.user();
+        byte[] password = shown.secret();
+        if (name == null) {
             return caller(authenticate(null, password, remote), "", remote, loop);
-        } else if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-            throw refused();
         }
-        byte[] shown = decode(authorization.substring(BASIC.length()).trim());
-        int colon = 0;
-        while (colon < shown.length && shown[colon] != ':') {
-            colon++;
-        }
-        if (colon == shown.length) {
-            throw refused();
-        }
-        String name = new String(shown, 0, colon, StandardCharsets.UTF_8);
-        byte[] password = Arrays.copyOfRange(shown, colon + 1, shown.length);
         // As for AMQP, default credentials from this machine may log in anonymously.
         boolean nobody =
                 name.equals(Guest.NAME)
@@ -106,14 +93,6 @@ public final class Logins {
             throw ApiException.notAuthorised("Not management user");
         }
         return caller;
-    }
-
-    private static byte[] decode(String base64) {
-        try {
-            return Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException _) {
-            throw refused();
-        }
     }
 
     private static ApiException refused() {

@@ -5,8 +5,11 @@ package io.mortise.protocol.amqp.management;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connections.http.BodyMemory;
+import io.mortise.connections.http.HttpPipeline;
+import io.mortise.connections.http.LoginGate;
 import io.mortise.connections.http.UnsentResponses;
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.management.ResponderLogin.Verdict;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -17,6 +20,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -34,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -49,22 +54,17 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static final int EXPECTED_MESSAGES_BYTES = 1 << 20;
 
     private final Scheduler scheduler;
-    private final LoginGate gate;
+    private final LoginGate<Verdict> gate;
     private final BodyMemory bodies;
     private final RequestPermits turns;
     private final UnsentResponses unsent;
 
-    RequestHandler(
-            Scheduler scheduler,
-            LoginGate gate,
-            BodyMemory bodies,
-            RequestPermits turns,
-            UnsentResponses unsent) {
+    RequestHandler(Scheduler scheduler, HttpPipeline.Stages<Verdict> stages, RequestPermits turns) {
         this.scheduler = scheduler;
-        this.gate = gate;
-        this.bodies = bodies;
+        this.gate = stages.gate();
+        this.bodies = stages.bodies();
         this.turns = turns;
-        this.unsent = unsent;
+        this.unsent = stages.unsent();
     }
 
     @Override
@@ -77,7 +77,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                     false);
             return;
         }
-        LoginGate.Verdict verdict = gate.verdict();
+        Verdict verdict = Objects.requireNonNull(gate.result());
         byte[] body = ByteBufUtil.getBytes(request.content());
         context.channel().config().setAutoRead(false);
         if (verdict.admitted()) {
@@ -98,10 +98,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
      * sees that memory.
      */
     private void run(
-            ChannelHandlerContext context,
-            LoginGate.Verdict verdict,
-            byte[] body,
-            boolean keepAlive) {
+            ChannelHandlerContext context, Verdict verdict, byte[] body, boolean keepAlive) {
         Request request = verdict.request();
         try (Registration _ = turns.await(request, body.length)) {
             boolean onlyReads =
@@ -112,7 +109,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             FullHttpResponse response = answer(request, verdict.action(), body);
             var written = new CompletableFuture<Void>();
             if (onLoop(
-                    context,
+                    context.channel(),
                     () -> {
                         try {
                             send(context, response, keepAlive);
@@ -128,9 +125,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /** Runs a task on the connection's loop, or returns false if the plugin has stopped. */
-    static boolean onLoop(ChannelHandlerContext context, Runnable task) {
+    static boolean onLoop(Channel channel, Runnable task) {
         try {
-            context.executor().execute(task);
+            channel.eventLoop().execute(task);
             return true;
         } catch (RejectedExecutionException _) {
             return false;
@@ -207,7 +204,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
             // In a task of its own: pipelined requests would otherwise nest their calls.
             Runnable resume = () -> context.channel().config().setAutoRead(true);
-            context.writeAndFlush(response).addListener(_ -> onLoop(context, resume));
+            context.writeAndFlush(response).addListener(_ -> onLoop(context.channel(), resume));
         } else {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);

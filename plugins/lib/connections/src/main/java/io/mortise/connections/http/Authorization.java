@@ -1,9 +1,16 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.admin.http;
+package io.mortise.connections.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.spi.Refusal;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.Security;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 
@@ -11,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.function.Consumer;
 
 /**
  * The credentials of a request: a bearer token (RFC 6750), or a user name and password (RFC 7617).
@@ -18,12 +26,12 @@ import java.util.Base64;
  * @param user the user name, or null for a bearer token, which identifies its user itself
  */
 @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
-record Authorization(@Nullable String user, byte[] secret) {
+public record Authorization(@Nullable String user, byte[] secret) {
     private static final String BEARER = "Bearer ";
     private static final String BASIC = "Basic ";
 
     /** Returns the credentials of a request, or null if it has none. */
-    static @Nullable Authorization of(HttpRequest request) {
+    public static @Nullable Authorization of(HttpRequest request) {
         return parse(request.headers().get(HttpHeaderNames.AUTHORIZATION));
     }
 
@@ -31,16 +39,38 @@ record Authorization(@Nullable String user, byte[] secret) {
      * Parses an Authorization header. Returns null if it is absent, or is neither Bearer nor valid
      * Basic.
      */
-    static @Nullable Authorization parse(@Nullable String header) {
+    public static @Nullable Authorization parse(@Nullable String header) {
         if (header == null) {
             return null;
         }
         if (header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            return new Authorization(null, header.substring(BEARER.length()).getBytes(UTF_8));
+            return new Authorization(
+                    null, header.substring(BEARER.length()).trim().getBytes(UTF_8));
         }
         return header.regionMatches(true, 0, BASIC, 0, BASIC.length())
                 ? basic(header.substring(BASIC.length()).trim())
                 : null;
+    }
+
+    /**
+     * Passes the credentials to the broker's authenticators. Unknown credentials fail, although
+     * other protocols may admit such clients anonymously.
+     *
+     * @param callback called on the connection's event loop with the user, or with null if
+     *     authentication fails, but never before this method returns
+     */
+    public void authenticate(
+            Security security, Connection connection, Consumer<@Nullable Principal> callback) {
+        Channel channel = connection.channel();
+        security.authenticate(
+                new Credentials(user, secret, "", "http", connection.remote()),
+                () -> !channel.isActive(),
+                channel.eventLoop(),
+                (@Nullable Admission admission, @Nullable Refusal _) ->
+                        callback.accept(
+                                admission == null || admission.principal().anonymous()
+                                        ? null
+                                        : admission.principal()));
     }
 
     private static @Nullable Authorization basic(String encoded) {

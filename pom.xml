@@ -25,6 +25,7 @@
         <module>kernel</module>
         <module>plugins</module>
         <module>plugins/lib/connections</module>
+        <module>plugins/lib/drivers</module>
         <module>plugins/lib/mapping</module>
         <module>plugins/protocol-mqtt</module>
         <module>plugins/protocol-kafka</module>
@@ -325,6 +326,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-connections</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-drivers</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>

@@ -18,10 +18,18 @@
     <description>Changes of PostgreSQL, MySQL, MariaDB and MongoDB, by Debezium.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.kafka io.debezium com.github.shyiko org.bson</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.drivers io.mortise.mapping com.fasterxml.jackson org.apache.kafka io.debezium com.github.shyiko org.bson</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-drivers</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.debezium</groupId>
             <artifactId>debezium-connector-postgres</artifactId>

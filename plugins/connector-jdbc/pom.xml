@@ -18,10 +18,14 @@
     <description>Connectors to and from tables of SQL databases.</description>
 
     <properties>
-        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson org.postgresql</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.drivers io.mortise.mapping com.fasterxml.jackson org.postgresql</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-drivers</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-mapping</artifactId>

@@ -18,10 +18,18 @@
     <description>Runs unmodified connectors of Kafka Connect.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson org.apache.kafka io.netty</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.connections io.mortise.drivers com.fasterxml.jackson org.apache.kafka io.netty</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-connections</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-drivers</artifactId>
+        </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>

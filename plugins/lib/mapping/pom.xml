@@ -18,7 +18,7 @@
     <description>Exact JSON parsing and record rejection for connectors. Each bundle holds its own copy.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson</mortise.architecture.libraries>
+        <mortise.architecture.libraries>com.fasterxml.jackson org.bson</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
@@ -26,6 +26,17 @@
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
             <!-- A plugin that uses the JSON classes embeds Jackson itself. -->
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.mongodb</groupId>
+            <artifactId>bson</artifactId>
+            <version>${mongodb.version}</version>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-spi</artifactId>
             <scope>provided</scope>
         </dependency>
     </dependencies>

@@ -59,8 +59,7 @@ final class ArchitectureTest {
                     in("io.mortise.cli"),
                     "looks for jars that users bring",
                     Set.of(
-                                    "io.mortise.connector.jdbc.driver.Drivers",
-                                    "io.mortise.connector.debezium.client.Drivers",
+                                    "io.mortise.drivers.DriverClassLoader",
                                     "io.mortise.connector.kafkaconnect.KafkaConnect",
                                     "io.mortise.connector.kafkaconnect.plugin.PluginFolders",
                                     "io.mortise.connector.kafkaconnect.plugin.Archive")

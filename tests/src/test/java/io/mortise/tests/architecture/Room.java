@@ -27,7 +27,7 @@ record Room(String folder, String root, List<String> mayUse) {
     private static final String NETTY = "io.netty.";
     private static final String JACKSON = "com.fasterxml.jackson.";
     private static final List<String> OWN_LIBRARIES =
-            List.of("io.mortise.connections.", "io.mortise.mapping.");
+            List.of("io.mortise.connections.", "io.mortise.drivers.", "io.mortise.mapping.");
     private static final List<String> FORBIDDEN =
             List.of("io.mortise.", "org.osgi.", "org.apache.felix.");
 

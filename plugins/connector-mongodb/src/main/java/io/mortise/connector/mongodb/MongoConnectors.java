@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb;
 
-import io.mortise.connector.mongodb.client.DriverThreads;
 import io.mortise.connector.mongodb.sink.MongoSink;
 import io.mortise.connector.mongodb.source.MongoSource;
+import io.mortise.drivers.DriverCleanup;
 import io.mortise.spi.Registration;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.ConnectorProvider;
@@ -21,7 +21,7 @@ public final class MongoConnectors implements ConnectorProvider {
     public Registration start(PluginContext context, Path directory) {
         // BSON's codecs initialise each other: two threads that use them first would deadlock.
         var _ = new BsonDocumentCodec();
-        return DriverThreads::end;
+        return DriverCleanup::stopMongoDbThread;
     }
 
     @Override

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.internal.connection.PowerOfTwoBufferPool;
 
-import io.mortise.connector.mongodb.client.DriverThreads;
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.drivers.DriverCleanup;
 
 import org.bson.ByteBuf;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class DriverThreadsTest {
     void noneIsLeftWhenThePluginStops() throws Exception {
         URL[] jars =
                 Stream.of(
-                                DriverThreads.class,
+                                DriverCleanup.class,
                                 PowerOfTwoBufferPool.class,
                                 ByteBuf.class,
                                 Logger.class)
@@ -35,7 +35,9 @@ class DriverThreadsTest {
             Class.forName(PowerOfTwoBufferPool.class.getName(), true, loader);
             List<Thread> own = pruners().filter(it -> !others.contains(it)).toList();
             assertThat(own).hasSize(1);
-            loader.loadClass(DriverThreads.class.getName()).getMethod("end").invoke(null);
+            loader.loadClass(DriverCleanup.class.getName())
+                    .getMethod("stopMongoDbThread")
+                    .invoke(null);
             ConnectorBroker.await(
                     () -> !own.getFirst().isAlive(), () -> "the driver's thread lives");
         }

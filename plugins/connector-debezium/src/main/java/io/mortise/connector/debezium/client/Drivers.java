@@ -2,18 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.debezium.client;
 
+import io.mortise.drivers.DriverClassLoader;
+import io.mortise.drivers.DriverCleanup;
+
 import org.apache.kafka.connect.source.SourceConnector;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Provides the class loaders for Debezium's connectors. Drivers that cannot be shipped because of
@@ -59,20 +59,9 @@ public final class Drivers implements AutoCloseable {
         return loader;
     }
 
-    private URL[] jars() {
-        if (!Files.isDirectory(folder)) {
-            return new URL[0];
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            List<Path> jars =
-                    files.filter(it -> it.toString().toLowerCase(Locale.ROOT).endsWith(".jar"))
-                            .sorted()
-                            .toList();
-            URL[] urls = new URL[jars.size()];
-            for (int i = 0; i < urls.length; i++) {
-                urls[i] = jars.get(i).toUri().toURL();
-            }
-            return urls;
+    private List<URL> jars() {
+        try {
+            return DriverClassLoader.jarsIn(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -92,37 +81,13 @@ public final class Drivers implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        // On an application's class path, the drivers are shared with the application.
-        if (!ClassLoader.getSystemClassLoader().equals(Drivers.class.getClassLoader())) {
-            new DriverSweeper().run();
-        }
+        DriverCleanup.deregisterJdbcDrivers();
         for (DriverLoader loader : loaders.values()) {
-            try {
-                loader.loadClass(DriverSweeper.class.getName())
-                        .asSubclass(Runnable.class)
-                        .getDeclaredConstructor()
-                        .newInstance()
-                        .run();
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException(e);
-            } finally {
-                close(loader);
-            }
+            loader.releaseDrivers();
+            close(loader);
         }
         loaders.clear();
-        endMongoPruner();
-    }
-
-    /** Stops the buffer pruning thread of MongoDB's driver, which has no public API for that. */
-    private static void endMongoPruner() {
-        try {
-            Class<?> pool = Class.forName("com.mongodb.internal.connection.PowerOfTwoBufferPool");
-            var end = pool.getDeclaredMethod("disablePruning");
-            end.setAccessible(true);
-            end.invoke(pool.getField("DEFAULT").get(null));
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot stop the MongoDB driver's thread", e);
-        }
+        DriverCleanup.stopMongoDbThread();
     }
 
     private static void close(DriverLoader loader) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.debezium.data.Envelope;
 import io.mortise.connector.debezium.columns.ColumnModes;
+import io.mortise.mapping.bson.DocumentTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;

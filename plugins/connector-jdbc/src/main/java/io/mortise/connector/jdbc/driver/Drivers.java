@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc.driver;
 
+import io.mortise.drivers.DriverClassLoader;
+import io.mortise.drivers.DriverCleanup;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -10,15 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.net.MalformedURLException;
 import java.net.URL;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Driver;
 import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Provides JDBC drivers. PostgreSQL's driver is bundled with the plugin. The MySQL and MariaDB
@@ -31,7 +29,7 @@ public final class Drivers {
     private static final Logger LOG = LoggerFactory.getLogger(Drivers.class);
 
     private final Path folder;
-    private @Nullable DriverLoader loader;
+    private @Nullable DriverClassLoader loader;
     private int leases;
 
     /**
@@ -104,8 +102,8 @@ public final class Drivers {
                             .asSubclass(Driver.class)
                             .getDeclaredConstructor()
                             .newInstance();
-            if (!(from instanceof DriverLoader)) {
-                forget(driver);
+            if (!(from instanceof DriverClassLoader)) {
+                DriverCleanup.deregisterJdbcDrivers(); // A driver registers itself when loaded.
             }
             return driver;
         } catch (ClassNotFoundException e) {
@@ -117,28 +115,12 @@ public final class Drivers {
         }
     }
 
-    // A driver registers itself when its class is loaded, and DriverManager would hold the plugin's
-    // loader for ever. On the application's own class path the driver is the application's, which
-    // may want it too.
-    private static void forget(Driver driver) {
-        if (ClassLoader.getSystemClassLoader().equals(driver.getClass().getClassLoader())) {
-            return;
-        }
-        for (Driver registered : DriverManager.drivers().toList()) {
-            if (registered.getClass() == driver.getClass()) {
-                try {
-                    DriverManager.deregisterDriver(registered);
-                } catch (SQLException e) {
-                    throw new IllegalStateException("cannot deregister the JDBC driver", e);
-                }
-            }
-        }
-    }
-
     private synchronized Lease fromFolder(DriverKind kind) {
-        DriverLoader from = loader;
+        DriverClassLoader from = loader;
         if (from == null) {
-            from = new DriverLoader(jars());
+            from =
+                    new DriverClassLoader(
+                            "mortise-jdbc-drivers", jars(), ClassLoader.getPlatformClassLoader());
             loader = from;
         }
         leases++;
@@ -162,36 +144,24 @@ public final class Drivers {
         }
     }
 
-    private URL[] jars() {
-        if (!Files.isDirectory(folder)) {
-            return new URL[0];
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            List<Path> jars =
-                    files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
-            URL[] urls = new URL[jars.size()];
-            for (int i = 0; i < urls.length; i++) {
-                urls[i] = url(jars.get(i));
-            }
-            return urls;
+    private List<URL> jars() {
+        try {
+            return DriverClassLoader.jarsIn(folder);
         } catch (IOException e) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG, "the folder " + folder + " cannot be read: " + e);
         }
     }
 
-    private static URL url(Path jar) throws MalformedURLException {
-        return jar.toUri().toURL();
-    }
-
     private synchronized void release() {
-        DriverLoader unused = loader;
+        DriverClassLoader unused = loader;
         if (--leases > 0 || unused == null) {
             return;
         }
         loader = null;
+        unused.releaseDrivers();
         try {
-            unused.retire();
+            unused.close();
         } catch (IOException e) {
             LOG.debug("Cannot close the JDBC driver jars", e);
         }

@@ -6,7 +6,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.beans.Introspector;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ResourceBundle;
 import java.util.concurrent.TimeUnit;
@@ -23,54 +22,15 @@ final class LoaderCleanup {
     private static final Logger LOG = LoggerFactory.getLogger(LoaderCleanup.class);
     private static final int LOOKS = 300;
     private static final long LOOK_MILLIS = 10;
-    private static final String MYSQL_CLEANER =
-            "com.mysql.cj.jdbc.AbandonedConnectionCleanupThread";
 
     private LoaderCleanup() {}
 
     static void remove(PluginLoader loader) {
-        removeDrivers(loader);
-        endCleaner(loader);
-        endPruner(loader);
+        loader.releaseDrivers();
         removeBeans(loader);
         ResourceBundle.clearCache(loader);
         Introspector.flushCaches();
         endThreads(loader);
-    }
-
-    private static void removeDrivers(PluginLoader loader) {
-        try {
-            Class<?> sweep = loader.adopt(DriverSweep.class);
-            ((Runnable) sweep.getConstructor().newInstance()).run();
-        } catch (IOException | ReflectiveOperationException | RuntimeException failed) {
-            LOG.warn("JDBC drivers of {} may still be registered", loader.getName(), failed);
-        }
-    }
-
-    /** Stops the cleanup thread of MySQL's driver, which only the driver itself can stop. */
-    private static void endCleaner(PluginLoader loader) {
-        Class<?> cleaner = loader.loaded(MYSQL_CLEANER);
-        if (cleaner != null) {
-            try {
-                cleaner.getMethod("uncheckedShutdown").invoke(null);
-            } catch (ReflectiveOperationException changed) {
-                LOG.warn("Cannot stop the thread of {}", cleaner.getName(), changed);
-            }
-        }
-    }
-
-    /** Stops the buffer pruning thread of MongoDB's driver, which has no public API for that. */
-    private static void endPruner(PluginLoader loader) {
-        Class<?> pool = loader.loaded("com.mongodb.internal.connection.PowerOfTwoBufferPool");
-        if (pool != null) {
-            try {
-                var end = pool.getDeclaredMethod("disablePruning");
-                end.setAccessible(true);
-                end.invoke(pool.getField("DEFAULT").get(null));
-            } catch (ReflectiveOperationException changed) {
-                LOG.warn("Cannot stop the thread of {}", pool.getName(), changed);
-            }
-        }
     }
 
     private static void removeBeans(PluginLoader loader) {

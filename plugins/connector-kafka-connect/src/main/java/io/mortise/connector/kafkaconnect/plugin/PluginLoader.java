@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.kafkaconnect.plugin;
 
+import io.mortise.drivers.DriverClassLoader;
+
 import org.apache.kafka.connect.runtime.isolation.PluginUtils;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Enumeration;
@@ -19,7 +19,7 @@ import java.util.List;
  * classes that Kafka's worker shares with all plugins (the API and slf4j). It then searches the
  * JDK, and finally the host, because plugins omit the libraries that a worker provides.
  */
-final class PluginLoader extends URLClassLoader {
+final class PluginLoader extends DriverClassLoader {
     static {
         registerAsParallelCapable();
     }
@@ -27,7 +27,7 @@ final class PluginLoader extends URLClassLoader {
     private final ClassLoader host;
 
     PluginLoader(String name, List<URL> jars, ClassLoader host) {
-        super(name, jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        super(name, jars, ClassLoader.getPlatformClassLoader());
         this.host = host;
     }
 
@@ -88,29 +88,5 @@ final class PluginLoader extends URLClassLoader {
         List<URL> found = new ArrayList<>(Collections.list(findResources(name)));
         found.addAll(Collections.list(getParent().getResources(name)));
         return found.isEmpty() ? host.getResources(name) : Collections.enumeration(found);
-    }
-
-    /** Returns the class if this loader has already loaded it, otherwise null. */
-    @Nullable Class<?> loaded(String name) {
-        return findLoadedClass(name);
-    }
-
-    /** Defines a copy of one of the host's classes in this loader. */
-    Class<?> adopt(Class<?> hosts) throws IOException {
-        String name = hosts.getName();
-        synchronized (getClassLoadingLock(name)) {
-            Class<?> known = findLoadedClass(name);
-            if (known != null) {
-                return known;
-            }
-            String file = hosts.getSimpleName() + ".class";
-            try (InputStream in = hosts.getResourceAsStream(file)) {
-                if (in == null) {
-                    throw new IOException("the class file of " + name + " is missing");
-                }
-                byte[] bytes = in.readAllBytes();
-                return defineClass(name, bytes, 0, bytes.length);
-            }
-        }
     }
 }

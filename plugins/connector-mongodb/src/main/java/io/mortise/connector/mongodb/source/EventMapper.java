@@ -4,6 +4,7 @@ package io.mortise.connector.mongodb.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.mapping.bson.DocumentTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;

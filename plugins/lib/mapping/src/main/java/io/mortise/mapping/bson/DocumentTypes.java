@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.connector.mongodb.source;
+package io.mortise.mapping.bson;
 
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
@@ -21,7 +21,7 @@ import java.util.Map;
  * Declares the types that relaxed extended JSON hides: those of a document's own scalar fields, and
  * every nested 64-bit integer that would be read back as a 32-bit one.
  */
-final class DocumentTypes {
+public final class DocumentTypes {
     /** Keeps the header small. A document that needs more must be written in canonical form. */
     private static final int MAX_PATHS = 1_000;
 
@@ -32,7 +32,7 @@ final class DocumentTypes {
     /**
      * Also marks the fields that an update has {@code removed}, unless the document has them again.
      */
-    DocumentTypes(BsonDocument document, List<String> removed) {
+    public DocumentTypes(BsonDocument document, List<String> removed) {
         document.forEach(
                 (name, value) -> {
                     FieldType.Kind kind = kind(value);
@@ -81,11 +81,12 @@ final class DocumentTypes {
     }
 
     /** Returns false if the header lacks some 64-bit integers. */
-    boolean complete() {
+    public boolean complete() {
         return complete;
     }
 
-    List<Header> headers() {
+    /** Returns the header that declares the types, or none if there are no types. */
+    public List<Header> headers() {
         return types.isEmpty() ? List.of() : List.of(new FieldTypes(types).toHeader());
     }
 }

@@ -27,7 +27,7 @@ class MosquittoTest {
     @Test
     void retainedMessagesReachEveryVersionAndQos(@TempDir Path data) throws Exception {
         try (MqttBroker broker = MqttBroker.start(data)) {
-            for (String version : List.of("mqttv311", "mqttv5")) {
+            for (String version : List.of("mqttv31", "mqttv311", "mqttv5")) {
                 for (int qos = 0; qos <= 2; qos++) {
                     String topic = "mosquitto/" + version + "/" + qos;
                     int published = Math.max(1, qos); // so that it is there when the tool ends

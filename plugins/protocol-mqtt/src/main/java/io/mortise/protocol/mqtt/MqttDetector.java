@@ -27,7 +27,7 @@ final class MqttDetector implements Detector {
         if (readable < name + 2) {
             return Detection.NEED_MORE;
         }
-        // Matches "MQTT", and also the "MQIsdp" of MQTT 3.1 so that it gets a proper refusal.
+        // Matches "MQTT", and the "MQIsdp" of MQTT 3.1.
         boolean match =
                 bytes.getByte(start + name) == 'M' && bytes.getByte(start + name + 1) == 'Q';
         return match ? Detection.MATCH : Detection.NO_MATCH;

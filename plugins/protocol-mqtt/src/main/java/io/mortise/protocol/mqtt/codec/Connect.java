@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientId the client identifier as sent; may be empty
  * @param properties the properties; empty in 3.1.1
  * @param password the password as sent; not copied and must not be modified
+ * @param bridge true if the protocol level has {@link #BRIDGE_BIT}; never in 5.0
  */
 public record Connect(
         ProtocolVersion version,
@@ -21,8 +22,33 @@ public record Connect(
         Properties properties,
         @Nullable Will will,
         @Nullable String userName,
-        byte @Nullable [] password)
+        byte @Nullable [] password,
+        boolean bridge)
         implements Packet {
+    /** The bit of the protocol level with which a mosquitto bridge identifies itself. */
+    static final int BRIDGE_BIT = 0x80;
+
+    /** Creates the CONNECT of a client that is not a bridge. */
+    public Connect(
+            ProtocolVersion version,
+            boolean cleanStart,
+            int keepAliveSeconds,
+            String clientId,
+            Properties properties,
+            @Nullable Will will,
+            @Nullable String userName,
+            byte @Nullable [] password) {
+        this(
+                version,
+                cleanStart,
+                keepAliveSeconds,
+                clientId,
+                properties,
+                will,
+                userName,
+                password,
+                false);
+    }
 
     /** Returns the Session Expiry Interval. A 3.1.1 session without Clean Session never expires. */
     public long sessionExpirySeconds() {

@@ -41,7 +41,7 @@ public final class PacketDecoder {
         }
         in.readerIndex(end);
         reader.begin(in, start + headerLength, end, version);
-        checkHeader(first, frameLength - headerLength, headerLength);
+        checkHeader(first, frameLength - headerLength, headerLength, version);
         PacketType type = PacketType.of(first);
         if (type == null || reader.failed()) {
             return reader.finish(Ping.REQUEST);
@@ -62,11 +62,13 @@ public final class PacketDecoder {
         };
     }
 
-    private void checkHeader(int first, int remaining, int headerLength) {
+    private void checkHeader(int first, int remaining, int headerLength, ProtocolVersion version) {
         PacketType type = PacketType.of(first);
+        // MQTT 3.1 sets DUP on a repeated PUBREL, SUBSCRIBE or UNSUBSCRIBE, and reserves no flags.
+        boolean fixedFlags = type != PacketType.PUBLISH && version != ProtocolVersion.V3_1;
         if (type == null) {
             reader.malformed("packet type 0 is reserved");
-        } else if (type != PacketType.PUBLISH && first != type.firstByte()) {
+        } else if (fixedFlags && first != type.firstByte()) {
             reader.malformed(type + " with invalid flags " + (first & 0x0F)); // [MQTT-2.1.3-1]
         } else if (headerLength - 1 > VariableByteInteger.size(remaining)) {
             reader.malformed("remaining length longer than needed"); // [MQTT-1.5.5-1]
@@ -77,15 +79,19 @@ public final class PacketDecoder {
 
     private Decoded connect() {
         reader.version(ProtocolVersion.V3_1_1);
-        ProtocolVersion version = protocol();
+        String name = reader.readText();
+        int level = reader.readByte();
+        ProtocolVersion version = protocol(name, level);
         int flags = reader.readByte();
         checkConnectFlags(flags, version);
         int keepAliveSeconds = reader.readShort();
         Properties properties = properties(PacketType.CONNECT, version);
         String clientId = reader.readText();
         Will will = (flags & CONNECT_WILL) != 0 ? will(flags, version) : null;
-        String userName = (flags & CONNECT_USER_NAME) != 0 ? reader.readText() : null;
-        byte[] password = (flags & CONNECT_PASSWORD) != 0 ? reader.readBinary() : null;
+        String userName =
+                hasCredential(flags, CONNECT_USER_NAME, version) ? reader.readText() : null;
+        byte[] password =
+                hasCredential(flags, CONNECT_PASSWORD, version) ? reader.readBinary() : null;
         return reader.finish(
                 new Connect(
                         version,
@@ -95,23 +101,35 @@ public final class PacketDecoder {
                         properties,
                         will,
                         userName,
-                        password));
+                        password,
+                        (level & Connect.BRIDGE_BIT) != 0));
     }
 
-    private ProtocolVersion protocol() {
-        String name = reader.readText();
-        int level = reader.readByte();
-        if (name.equals("MQTT") && level == ProtocolVersion.V5.level()) {
-            reader.version(ProtocolVersion.V5);
-            return ProtocolVersion.V5;
+    /** In MQTT 3.1, a packet may end before a user name or password that its flags announce. */
+    private boolean hasCredential(int flags, int flag, ProtocolVersion version) {
+        return (flags & flag) != 0 && (version != ProtocolVersion.V3_1 || reader.remaining() > 0);
+    }
+
+    private ProtocolVersion protocol(String name, int level) {
+        boolean knownName = false;
+        for (ProtocolVersion version : ProtocolVersion.values()) {
+            if (version.protocolName().equals(name)) {
+                knownName = true;
+                if (version.level() == (version.isV5() ? level : level & ~Connect.BRIDGE_BIT)) {
+                    reader.version(version);
+                    return version;
+                }
+            }
         }
-        if (name.equals("MQIsdp") || name.equals("MQTT") && level != 4) {
+        if (knownName) {
             String text =
-                    "protocol level "
+                    "protocol "
+                            + name
+                            + " with level "
                             + level
-                            + " is not supported; use 4 (MQTT 3.1.1) or 5 (MQTT 5.0)";
+                            + " is not supported; use MQTT 3.1, 3.1.1 or 5.0";
             reader.fail(ReasonCode.UNSUPPORTED_PROTOCOL_VERSION, text); // 3.1.1, [3.1.2-2]
-        } else if (!name.equals("MQTT")) {
+        } else {
             reader.malformed("protocol name is not MQTT"); // [MQTT-3.1.2-1]
         }
         return ProtocolVersion.V3_1_1;
@@ -119,11 +137,12 @@ public final class PacketDecoder {
 
     private void checkConnectFlags(int flags, ProtocolVersion version) {
         boolean will = (flags & CONNECT_WILL) != 0;
-        if ((flags & CONNECT_RESERVED) != 0) {
+        boolean strict = version != ProtocolVersion.V3_1; // MQTT 3.1 ignores unused flags.
+        if (strict && (flags & CONNECT_RESERVED) != 0) {
             reader.malformed("reserved connect flag is set"); // [MQTT-3.1.2-3]
-        } else if (!will && (flags & (CONNECT_WILL_QOS | CONNECT_WILL_RETAIN)) != 0) {
+        } else if (strict && !will && (flags & (CONNECT_WILL_QOS | CONNECT_WILL_RETAIN)) != 0) {
             reader.malformed("will QoS or retain without a will"); // [MQTT-3.1.2-11], [-13]
-        } else if ((flags & CONNECT_WILL_QOS) == CONNECT_WILL_QOS) {
+        } else if (will && (flags & CONNECT_WILL_QOS) == CONNECT_WILL_QOS) {
             reader.malformed("will QoS 3 is invalid"); // [MQTT-3.1.2-12]
         } else if (!version.isV5()
                 && (flags & (CONNECT_USER_NAME | CONNECT_PASSWORD)) == CONNECT_PASSWORD) {

@@ -144,14 +144,15 @@ public final class PacketEncoder {
         Will will = packet.will();
         String userName = packet.userName();
         byte[] password = packet.password();
-        int remaining = 10 + lengthOf(version, packet.properties()) + lengthOf(packet.clientId());
+        int remaining = lengthOf(version.protocolName()) + 4;
+        remaining += lengthOf(version, packet.properties()) + lengthOf(packet.clientId());
         remaining += will == null ? 0 : lengthOf(version, will.properties());
         remaining += will == null ? 0 : lengthOf(will.topic()) + 2 + will.payload().length;
         remaining += userName == null ? 0 : lengthOf(userName);
         remaining += password == null ? 0 : 2 + password.length;
         header(out, PacketType.CONNECT, remaining);
-        text(out, "MQTT");
-        out.writeByte(version.level());
+        text(out, version.protocolName());
+        out.writeByte(version.level() | (packet.bridge() ? Connect.BRIDGE_BIT : 0));
         out.writeByte(connectFlags(packet));
         out.writeShort(packet.keepAliveSeconds());
         properties(out, version, packet.properties());
@@ -181,7 +182,8 @@ public final class PacketEncoder {
 
     private static void connAck(ByteBuf out, ProtocolVersion version, ConnAck packet) {
         header(out, PacketType.CONNACK, 2 + lengthOf(version, packet.properties()));
-        out.writeByte(packet.sessionPresent() ? 1 : 0);
+        // MQTT 3.1 has no Session Present flag.
+        out.writeByte(packet.sessionPresent() && version != ProtocolVersion.V3_1 ? 1 : 0);
         ReasonCode reason = packet.reason();
         out.writeByte(version.isV5() ? reason.value() : ConnAck.returnCode(reason));
         properties(out, version, packet.properties());

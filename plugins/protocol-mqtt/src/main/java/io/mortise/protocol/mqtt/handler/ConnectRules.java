@@ -5,6 +5,7 @@ package io.mortise.protocol.mqtt.handler;
 import io.mortise.protocol.mqtt.codec.Connect;
 import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.Property;
+import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 
@@ -27,6 +28,11 @@ final class ConnectRules {
             return new Fault(
                     ReasonCode.PROTOCOL_ERROR,
                     "authentication data without a method"); // 3.1.2.11.10
+        }
+        if (packet.clientId().isEmpty() && packet.version() == ProtocolVersion.V3_1) {
+            return new Fault(
+                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                    "MQTT 3.1 requires a client identifier");
         }
         boolean nameless = packet.clientId().isEmpty() && !packet.version().isV5();
         if (nameless && !packet.cleanStart()) {

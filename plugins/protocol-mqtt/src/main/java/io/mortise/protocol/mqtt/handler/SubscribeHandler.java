@@ -33,7 +33,7 @@ final class SubscribeHandler {
                 return;
             }
             if (SubscriptionMapping.fault(wish.filter()) == null) {
-                asked.add(SubscriptionMapping.of(wish, identifier));
+                asked.add(SubscriptionMapping.of(wish, identifier, connection.isBridge()));
             }
         }
         if (asked.isEmpty()) {

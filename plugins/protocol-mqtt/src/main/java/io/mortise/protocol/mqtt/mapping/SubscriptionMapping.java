@@ -32,13 +32,16 @@ public final class SubscriptionMapping {
      * Converts a subscription.
      *
      * @param identifier the Subscription Identifier, or 0 if there is none
+     * @param bridge true for a 3.1 or 3.1.1 bridge, which cannot request No Local and Retain As
+     *     Published but relies on both
      */
-    public static io.mortise.spi.broker.Subscription of(Subscription wish, int identifier) {
+    public static io.mortise.spi.broker.Subscription of(
+            Subscription wish, int identifier, boolean bridge) {
         return new io.mortise.spi.broker.Subscription(
                 new AddressFilter(wish.filter()),
                 grantedQos(wish),
-                wish.isNoLocal(),
-                wish.isRetainAsPublished(),
+                wish.isNoLocal() || (bridge && !TopicSyntax.isShared(wish.filter())),
+                wish.isRetainAsPublished() || bridge,
                 RETAIN_HANDLING[wish.retainHandling()],
                 identifier);
     }

@@ -50,6 +50,7 @@ public final class ClientConnection extends OpenConnection {
     private long sessionExpirySeconds;
     private int maxPacketBytes = Integer.MAX_VALUE;
     private boolean problemInformation = true;
+    private boolean bridge;
     private int unanswered;
     private int keepAliveTicks;
     private int lastReadTick;
@@ -89,6 +90,11 @@ public final class ClientConnection extends OpenConnection {
 
     public ProtocolVersion version() {
         return version;
+    }
+
+    /** Returns true if the client identified itself as a bridge by its protocol level. */
+    public boolean isBridge() {
+        return bridge;
     }
 
     /** Returns the client identifier, whether sent or assigned; empty before CONNECT. */
@@ -131,7 +137,7 @@ public final class ClientConnection extends OpenConnection {
         if (isConnected()) {
             int keepAliveSeconds =
                     Math.ceilDiv(keepAliveTicks * 2, 3 * ConnectionLoop.TICKS_PER_SECOND);
-            details.put("version", version.isV5() ? "5.0" : "3.1.1");
+            details.put("version", version.number() + (bridge ? " (bridge)" : ""));
             details.put("keep alive", keepAliveSeconds == 0 ? "none" : keepAliveSeconds + " s");
             details.put(
                     "session expiry",
@@ -167,6 +173,7 @@ public final class ClientConnection extends OpenConnection {
     public void connecting(Connect packet, String effectiveClientId, long expirySeconds) {
         state = State.CONNECTING;
         version = packet.version();
+        bridge = packet.bridge();
         clientId = effectiveClientId;
         sessionExpirySeconds = expirySeconds;
         Properties properties = packet.properties();

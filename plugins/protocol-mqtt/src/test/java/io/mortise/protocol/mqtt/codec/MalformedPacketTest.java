@@ -23,10 +23,10 @@ class MalformedPacketTest {
                     CONNECT with flags                 | 5 | 11 0d 0004 'MQTT' 05 02 0000 00 0000               | MALFORMED_PACKET
                     overlong remaining length          | 5 | c0 80 00                                           | MALFORMED_PACKET
                     bytes after PINGREQ                | 5 | c0 01 00                                           | MALFORMED_PACKET
-                    MQTT 3.1                           | 4 | 10 0e 0006 'MQIsdp' 03 02 0000 0000                | UNSUPPORTED_PROTOCOL_VERSION
+                    level 4 of MQIsdp                  | 4 | 10 0e 0006 'MQIsdp' 04 02 0000 0000                | UNSUPPORTED_PROTOCOL_VERSION
                     level 3 of MQTT                    | 4 | 10 0c 0004 'MQTT' 03 02 0000 0000                  | UNSUPPORTED_PROTOCOL_VERSION
                     level 6                            | 4 | 10 0d 0004 'MQTT' 06 02 0000 00 0000               | UNSUPPORTED_PROTOCOL_VERSION
-                    bridge bit of mosquitto            | 4 | 10 0c 0004 'MQTT' 84 02 0000 0000                  | UNSUPPORTED_PROTOCOL_VERSION
+                    bridge bit with level 5            | 4 | 10 0c 0004 'MQTT' 85 02 0000 0000                  | UNSUPPORTED_PROTOCOL_VERSION
                     protocol name                      | 4 | 10 0c 0004 'HTTP' 04 02 0000 0000                  | MALFORMED_PACKET
                     protocol name in lower case        | 4 | 10 0d 0004 'mqtt' 05 02 0000 00 0000               | MALFORMED_PACKET
                     reserved connect flag              | 5 | 10 0d 0004 'MQTT' 05 03 0000 00 0000               | MALFORMED_PACKET

@@ -21,7 +21,7 @@ class MutatedFrameTest {
             Random random = new Random(seed);
             ByteBuf stream = mutated(seed, random);
             try {
-                malformed += drain(stream, ProtocolVersion.values()[random.nextInt(2)]);
+                malformed += drain(stream, ProtocolVersion.values()[random.nextInt(3)]);
             } catch (RuntimeException e) {
                 throw new AssertionError("seed " + seed, e);
             } finally {

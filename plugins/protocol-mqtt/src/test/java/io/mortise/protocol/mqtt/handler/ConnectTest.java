@@ -214,7 +214,7 @@ class ConnectTest {
     @Test
     void olderProtocolGetsItsReturnCode() {
         try (TestClient client = new TestClient(V3_1_1)) {
-            client.send(HexFormat.of().parseHex("100e00064d514973647003020000" + "0000"));
+            client.send(HexFormat.of().parseHex("100e00064d514973647002020000" + "0000"));
             assertThat(client.receiveBytes()).containsExactly(0x20, 2, 0, 1);
             assertThat(client.isClosed()).isTrue();
         }

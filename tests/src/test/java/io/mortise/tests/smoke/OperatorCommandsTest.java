@@ -122,8 +122,8 @@ class OperatorCommandsTest {
         assertThat(mortise("publish", "__mortise_sessions", "x", "-p", "0")).isEqualTo(1);
         assertThat(err.toString()).contains("is internal: publishing is refused");
         assertThat(mortise("publish", "heard/#", "x")).isEqualTo(1);
-        assertThat(mortise("publish", "$live/a", "x")).isZero();
-        assertThat(out).hasToString("sent to '$live/a'; nothing of it is kept\n");
+        assertThat(mortise("publish", "$SYS/a", "x")).isZero();
+        assertThat(out).hasToString("sent to '$SYS/a'; nothing of it is kept\n");
     }
 
     @Test

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.routing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.ByteBuf;
 
 import java.util.Arrays;
@@ -23,6 +25,17 @@ public final class AddressBuffer {
     /** Returns the length of the address in bytes. */
     public int length() {
         return length;
+    }
+
+    /**
+     * Returns true if the first level of the address is {@linkplain AddressMapping#isReserved
+     * reserved}.
+     */
+    public boolean isReserved() {
+        return length > 0
+                && bytes[0] == '$'
+                && AddressMapping.isReserved(
+                        new String(bytes, 0, AddressMapping.levelEnd(bytes, 0, length), UTF_8));
     }
 
     /** Copies a whole array. */

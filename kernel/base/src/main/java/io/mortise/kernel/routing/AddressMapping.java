@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.routing;
 
+import java.util.Set;
+
 /**
  * The default mapping between addresses and records. The first level is the topic, and the rest,
  * including its slashes, is the key. If the first level is not a valid topic name, the record goes
@@ -18,14 +20,26 @@ public final class AddressMapping {
         /** The first level names an internal topic, so publishing is refused. */
         INTERNAL,
         /**
-         * The address starts with {@code $}. Messages go to live subscribers and are not stored.
+         * The first level is {@linkplain #isReserved reserved}. Messages go to live subscribers and
+         * are not stored.
          */
         LIVE_ONLY
     }
 
     private static final byte SEPARATOR = '/';
 
+    private static final Set<String> RESERVED =
+            Set.of("$SYS", "$share", "$delayed", "$exclusive", "$queue", "$replay");
+
     private AddressMapping() {}
+
+    /**
+     * Returns true if the first level belongs to the broker, so that no log holds its messages.
+     * Other addresses that start with {@code $} are stored in the catch-all topic.
+     */
+    public static boolean isReserved(String firstLevel) {
+        return firstLevel.startsWith("$") && RESERVED.contains(firstLevel);
+    }
 
     /** Returns the index of the first separator at or after {@code from}, or {@code end}. */
     public static int levelEnd(byte[] address, int from, int end) {
@@ -41,7 +55,7 @@ public final class AddressMapping {
      * collides with another, or may be created.
      */
     public static Kind kind(String firstLevel) {
-        if (firstLevel.startsWith("$")) {
+        if (isReserved(firstLevel)) {
             return Kind.LIVE_ONLY;
         }
         if (firstLevel.equals(TopicNames.CATCH_ALL) || !TopicNames.legal(firstLevel)) {

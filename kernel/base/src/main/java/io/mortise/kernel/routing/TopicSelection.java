@@ -25,7 +25,7 @@ public final class TopicSelection {
     /** Returns true if records of {@code topic} may match {@code filter}. */
     public static boolean mayHold(Topic topic, AddressFilter filter) {
         String first = firstLevel(filter);
-        if (topic.internal() || first.startsWith("$")) {
+        if (topic.internal() || AddressMapping.isReserved(first)) {
             return false;
         }
         return isWildcard(first)

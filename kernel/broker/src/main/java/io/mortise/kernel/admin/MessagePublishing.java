@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.delivery.append.PublishSequence;
 import io.mortise.kernel.delivery.loop.DirectPublisher;
 import io.mortise.kernel.delivery.loop.DirectPublisher.Published;
+import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.AddressText;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
@@ -215,8 +216,9 @@ final class MessagePublishing {
         }
 
         private static byte qos(AdminCall.Body body, String topic) {
-            // Topics that begin with $ are not stored, so they cannot offer QoS 1.
-            int qos = body.integer("qos", topic.startsWith("$") ? AT_MOST_ONCE : AT_LEAST_ONCE);
+            // Reserved topics are not stored, so they cannot offer QoS 1.
+            boolean reserved = AddressMapping.isReserved(topic.split("/", 2)[0]);
+            int qos = body.integer("qos", reserved ? AT_MOST_ONCE : AT_LEAST_ONCE);
             if (qos < AT_MOST_ONCE || qos > EXACTLY_ONCE) {
                 throw AdminCall.invalid("'qos' must be 0, 1 or 2, not " + qos);
             }

@@ -86,8 +86,9 @@ record MessageSelection(Topic topic, Predicate<Match> wanted) {
             throw AdminCall.invalid(
                     "cannot read '"
                             + name
-                            + "': messages of topics that begin with $ are only delivered live, not"
-                            + " stored");
+                            + "': messages below "
+                            + first
+                            + " are only delivered live, not stored");
         }
         Topic topic = topics.find(tenant, first);
         if (topic == null && (slash >= 0 || kind == AddressMapping.Kind.CATCH_ALL)) {

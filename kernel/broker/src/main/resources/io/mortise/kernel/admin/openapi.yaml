@@ -256,7 +256,7 @@ paths:
                       properties:
                         topic: {type: string}
                         partition: {type: integer}
-                        offset: {type: integer, format: int64, description: '-1 for a topic that begins with $, which is not stored'}
+                        offset: {type: integer, format: int64, description: '-1 for a reserved topic such as $SYS/a, which is not stored'}
         default: {$ref: '#/components/responses/Refused'}
 
   /retained:

@@ -61,7 +61,7 @@ public final class RetainedDirectory {
         List<String> addresses = new ArrayList<>();
         String from = after == null ? null : RetainedIndex.after(tenant, after);
         do {
-            RetainedIndex.Page page = store.matching(tenant, filter, from);
+            RetainedIndex.Page page = store.administered(tenant, filter, from);
             page.messages().stream()
                     .map(RetainedMessage::address)
                     .filter(visible)
@@ -111,7 +111,7 @@ public final class RetainedDirectory {
         long deleted = 0;
         String from = null;
         do {
-            RetainedIndex.Page page = store.matching(tenant, filter, from);
+            RetainedIndex.Page page = store.administered(tenant, filter, from);
             List<RetainedMessage> messages =
                     page.messages().stream().filter(it -> allowed.test(it.address())).toList();
             delete(messages);

@@ -91,11 +91,33 @@ final class RetainedIndex {
      */
     Page match(TenantId tenant, AddressFilter filter, @Nullable String from, long sequence) {
         String[] levels = StateLog.key(tenant, filter.text()).split("/", -1);
+        // A leading wildcard matches no address that starts with $ (MQTT 5.0, 4.7.2).
+        boolean wildcard = TopicSelection.isWildcard(TopicSelection.firstLevel(filter));
+        return match(levels, wildcard ? StateLog.key(tenant, "$") : null, from, sequence);
+    }
+
+    /**
+     * Returns one page of all messages of a tenant, including those whose address starts with $.
+     */
+    Page all(TenantId tenant, @Nullable String from, long sequence) {
+        return match(StateLog.key(tenant, "#").split("/", -1), null, from, sequence);
+    }
+
+    /**
+     * Returns one page of the messages that match the levels.
+     *
+     * @param hidden a prefix that ends with $, whose keys are skipped; may be null
+     */
+    private Page match(
+            String[] levels, @Nullable String hidden, @Nullable String from, long sequence) {
         List<RetainedMessage> found = new ArrayList<>();
         Iterator<RetainedMessage> candidates = from(from == null ? literalPrefix(levels) : from);
         for (int steps = 0; candidates.hasNext(); steps++) {
             RetainedMessage candidate = candidates.next();
-            String next = nextPossibleMatch(levels, candidate.key);
+            String next =
+                    hidden != null && candidate.key.startsWith(hidden)
+                            ? hidden.substring(0, hidden.length() - 1) + (char) ('$' + 1)
+                            : nextPossibleMatch(levels, candidate.key);
             if (next == null) {
                 break;
             } else if (steps == MAX_STEPS || found.size() == MAX_PAGE_SIZE) {

@@ -206,12 +206,25 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
     @Override
     public RetainedIndex.Page matching(
             TenantId tenant, AddressFilter filter, @Nullable String from) {
+        return search(tenant, filter, from);
+    }
+
+    /** Like {@link #matching}, but {@code #} also matches the addresses that start with $. */
+    RetainedIndex.Page administered(TenantId tenant, AddressFilter filter, @Nullable String from) {
+        return search(tenant, filter.text().equals("#") ? null : filter, from);
+    }
+
+    /** Returns one page of the messages that match a filter, or of all messages if it is null. */
+    private RetainedIndex.Page search(
+            TenantId tenant, @Nullable AddressFilter filter, @Nullable String from) {
         if (from == null) {
             awaitPlacing();
         }
         lock.readLock().lock();
         try {
-            return index.match(tenant, filter, from, sequence);
+            return filter == null
+                    ? index.all(tenant, from, sequence)
+                    : index.match(tenant, filter, from, sequence);
         } finally {
             lock.readLock().unlock();
         }

@@ -7,6 +7,7 @@ import io.mortise.kernel.delivery.feed.ClientSubscriber;
 import io.mortise.kernel.delivery.feed.DeliveryLoop;
 import io.mortise.kernel.delivery.feed.SubscriberFilter;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.spi.broker.AddressFilter;
@@ -29,7 +30,7 @@ final class SessionSubscriptions {
     private final DeliveryLoop delivery;
     private final Map<String, SubscriberFilter> bounds = new HashMap<>();
 
-    /** How many filters begin with each literal level, except for those that begin with $. */
+    /** How many filters begin with each literal level, except for the reserved ones. */
     private final Map<String, Integer> firstLevels = HashMap.newHashMap(1);
 
     /** How many filters begin with a wildcard. */
@@ -84,7 +85,7 @@ final class SessionSubscriptions {
         String first = TopicSelection.firstLevel(filter);
         if (TopicSelection.isWildcard(first)) {
             wildcards += change;
-        } else if (!first.startsWith("$")) {
+        } else if (!AddressMapping.isReserved(first)) {
             firstLevels.merge(first, change, (a, b) -> a + b == 0 ? null : a + b);
         }
     }
@@ -129,7 +130,8 @@ final class SessionSubscriptions {
     Set<PartitionKey> partitions(AddressFilter filter) {
         String first = TopicSelection.firstLevel(filter);
         return partitions(
-                TopicSelection.isWildcard(first), first.startsWith("$") ? Set.of() : Set.of(first));
+                TopicSelection.isWildcard(first),
+                AddressMapping.isReserved(first) ? Set.of() : Set.of(first));
     }
 
     /** Returns the partitions of all topics, or of the named ones and the catch-all. */

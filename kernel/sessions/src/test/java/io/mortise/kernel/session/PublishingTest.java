@@ -21,10 +21,10 @@ class PublishingTest {
     private final Client publisher = world.connected("p");
 
     @Test
-    void dollarAddressesAreLiveOnlyAndHiddenFromWildcards() {
-        Client exact = world.subscribed("exact", "$x/#", 1);
+    void reservedAddressesAreLiveOnlyAndHiddenFromWildcards() {
+        Client exact = world.subscribed("exact", "$delayed/#", 1);
         Client wild = world.subscribed("wild", "#", 1);
-        publisher.publish("$x/a", "live", 0);
+        publisher.publish("$delayed/a", "live", 0);
         world.run(100);
         assertThat(exact.payloads()).containsExactly("live");
         assertThat(wild.payloads()).isEmpty();
@@ -35,11 +35,22 @@ class PublishingTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void whatIsLiveOnlyIsNotAcknowledged(int qos) {
-        Client subscriber = world.subscribed("s", "$x/#", 1);
-        publisher.publish("$x/a", "promised", qos);
+        Client subscriber = world.subscribed("s", "$delayed/#", 1);
+        publisher.publish("$delayed/a", "promised", qos);
         world.run(100);
         assertThat(publisher.refusedFor()).isEqualTo(Reason.INVALID_REQUEST);
         assertThat(subscriber.got).isEmpty();
+    }
+
+    @Test
+    void dollarAddressAtQos0NeedsNoPermissionToCreateTheCatchAll() {
+        world.denied.add("CREATE mqtt");
+        Client subscriber = world.subscribed("s", "$x/#", 1);
+        publisher.publish("$x/a", "live", 0);
+        publisher.publish("$x/a", "promised", 1);
+        world.run(100);
+        assertThat(subscriber.payloads()).containsExactly("live");
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
     }
 
     @Test

@@ -23,7 +23,8 @@ import java.util.UUID;
 
 class RetainedIndexTest {
     /** Levels that sort on both sides of the separator, or are prefixes of each other. */
-    private static final List<String> LEVELS = List.of("", "a", "a-", "a0", "b", " ", "\u00e4");
+    private static final List<String> LEVELS =
+            List.of("", "a", "a-", "a0", "b", " ", "$", "$a", "%", "\u00e4");
 
     private static final PartitionKey PARTITION = new PartitionKey(new TopicId(new UUID(1, 1)), 0);
 

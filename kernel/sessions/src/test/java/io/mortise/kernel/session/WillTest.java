@@ -96,7 +96,8 @@ class WillTest {
         "w/denied, NOT_AUTHORIZED",
         "uncreated/x, NOT_AUTHORIZED",
         "w/x, ",
-        "$live/x, INVALID_TOPIC_NAME",
+        "$aws/x, ",
+        "$delayed/x, INVALID_TOPIC_NAME",
     })
     void aWillIsJudgedAsItsPublishWouldBe(String address, @Nullable Reason reason) {
         world.denied.add("WRITE w/denied");

@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery.feed;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.routing.TopicSelection;
 import io.mortise.spi.Registration;
@@ -63,7 +64,7 @@ public final class Feeds implements Topics.TopicListener {
 
     void add(AddressFilter filter) {
         String first = TopicSelection.firstLevel(filter);
-        if (first.startsWith("$")) {
+        if (AddressMapping.isReserved(first)) {
             return;
         }
         filters++;
@@ -102,7 +103,7 @@ public final class Feeds implements Topics.TopicListener {
 
     void remove(AddressFilter filter) {
         String first = TopicSelection.firstLevel(filter);
-        if (first.startsWith("$")) {
+        if (AddressMapping.isReserved(first)) {
             return;
         }
         filters--;
@@ -328,7 +329,7 @@ public final class Feeds implements Topics.TopicListener {
         String first = TopicSelection.firstLevel(filter);
         if (TopicSelection.isWildcard(first)) {
             byTopic.values().forEach(of -> addAll(of, found));
-        } else if (!first.startsWith("$")) {
+        } else if (!AddressMapping.isReserved(first)) {
             addNamed(first, found);
             addNamed(TopicNames.CATCH_ALL, found);
         }

@@ -84,6 +84,16 @@ public final class RecordView implements StoredMessage {
      * @param now the wall-clock time in milliseconds, used for expiry
      */
     void load(RecordCursor cursor, byte[] topic, boolean catchAll, boolean fromBroker, long now) {
+        loadRecord(cursor, topic, catchAll, fromBroker, now);
+        if (catchAll && addressBuffer.isReserved()) {
+            // A producer that chooses its own key must not be able to forge a $SYS message.
+            addressBuffer.set(topic);
+            keyInAddress = false;
+        }
+    }
+
+    private void loadRecord(
+            RecordCursor cursor, byte[] topic, boolean catchAll, boolean fromBroker, long now) {
         clear();
         buffer = cursor.buffer();
         offset = cursor.offset();
@@ -115,7 +125,7 @@ public final class RecordView implements StoredMessage {
         if (!cursor.next()) {
             throw new IllegalArgumentException("the single-message batch contains no record");
         }
-        load(cursor, SingleMessage.NO_TOPIC, true, true, now);
+        loadRecord(cursor, SingleMessage.NO_TOPIC, true, true, now);
         offset = -1;
         visibleAt = offset;
     }

@@ -82,7 +82,10 @@ public final class PublishRules {
         return switch (AddressMapping.kind(firstLevel)) {
             case LIVE_ONLY -> unstored(message);
             case INTERNAL -> internal(firstLevel);
-            case CATCH_ALL -> catchAll(services, tenant, who);
+            case CATCH_ALL -> {
+                Refusal refusal = catchAll(services, tenant, who);
+                yield refusal == null || isLiveDespite(refusal, message) ? null : refusal;
+            }
             case TOPIC -> {
                 Topic topic = services.topics().find(tenant, firstLevel);
                 if (topic != null) {
@@ -114,8 +117,18 @@ public final class PublishRules {
                 : new Refusal(
                         Reason.INVALID_REQUEST,
                         message.address()
-                                + ": messages to '$' addresses are not stored; publish them at QoS"
-                                + " 0");
+                                + ": the first level is reserved, and messages below it are not"
+                                + " stored; publish them at QoS 0");
+    }
+
+    /**
+     * Returns true if a message still reaches the live subscribers although its topic was refused.
+     * A QoS 0 message to a {@code $} address needs no permission to create the catch-all topic.
+     */
+    static boolean isLiveDespite(Refusal ofTopic, Message message) {
+        return ofTopic.reason() == Reason.NOT_AUTHORIZED
+                && message.qos() == 0
+                && message.address().bytes()[0] == '$';
     }
 
     private static @Nullable Refusal catchAll(

@@ -17,6 +17,7 @@ import io.mortise.kernel.delivery.message.MessageHeaders;
 import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.Murmur2;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AckLevel;
@@ -153,7 +154,11 @@ public final class Publisher {
             case UNSTORED -> unstored(publish);
             case REFUSED -> {
                 Refusal refusal = Objects.requireNonNull(route.refusal);
-                turn.loop().execute(() -> publish.refuse(refusal));
+                if (PublishRules.isLiveDespite(refusal, publish.message())) {
+                    unstored(publish);
+                } else {
+                    turn.loop().execute(() -> publish.refuse(refusal));
+                }
             }
         }
     }
@@ -288,10 +293,12 @@ public final class Publisher {
         if (!warnedOfUnstored && !address.toString().startsWith("$SYS/")) {
             warnedOfUnstored = true;
             LOG.warn(
-                    "A client publishes to '{}'. Topics that begin with $ are not stored, retained"
-                        + " or delayed: only connected subscribers get the message, possibly before"
-                        + " earlier ones. Use a topic without $",
-                    address);
+                    "A client publishes to '{}'. The message is not stored, retained or delayed,"
+                        + " because its first level is reserved or the client may not create the"
+                        + " topic '{}': only connected subscribers get it, possibly before earlier"
+                        + " ones. Use a topic without $",
+                    address,
+                    TopicNames.CATCH_ALL);
         }
     }
 
@@ -319,7 +326,10 @@ public final class Publisher {
     private void resumePublish(Publish publish, TopicRoute route) {
         Address address = publish.message().address();
         long version = services.security().version();
-        boolean refused = route.state == TopicRoute.State.REFUSED;
+        boolean refused =
+                route.state == TopicRoute.State.REFUSED
+                        && !PublishRules.isLiveDespite(
+                                Objects.requireNonNull(route.refusal), publish.message());
         Refusal refusal =
                 refused ? route.refusal : PublishRules.address(services, publish.who(), address);
         if (refusal == null) {

@@ -220,7 +220,7 @@ public final class Addresses {
      */
     private static String sharedLevel(String word, boolean first) {
         String level = escape(word.replace("%2E", ".").replace("%25", "%"), true);
-        // Messages to addresses that begin with $ are not stored.
+        // Wildcards do not match addresses that begin with $, and some of those are reserved.
         return first && level.startsWith("$") ? "%24" + level.substring(1) : level;
     }
 

@@ -13,7 +13,7 @@ public final class AddressText {
     public static final int MAX_BYTES = 65_535;
 
     /** The maximum number of levels in an address. Typical addresses have only a few. */
-    public static final int MAX_LEVELS = 200;
+    public static final int MAX_LEVELS = 1024;
 
     private AddressText() {}
 

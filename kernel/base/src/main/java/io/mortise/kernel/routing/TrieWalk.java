@@ -13,6 +13,11 @@ final class TrieWalk<V> {
 
     private final List<V> found = new ArrayList<>();
     private final List<TrieNode<V>> nodes = new ArrayList<>();
+
+    /** The {@code +} nodes that are not visited yet, and the index of the next level for each. */
+    private final List<TrieNode<V>> branches = new ArrayList<>();
+
+    private int[] branchStarts = new int[16];
     private int[] misses = new int[16];
     private byte[] address = {};
     private int end;
@@ -24,30 +29,56 @@ final class TrieWalk<V> {
         found.clear();
         nodes.clear();
         // leading wildcards match no address that starts with $ (MQTT 5.0, 4.7.2)
-        visit(root, 0, length > 0 && bytes[0] == '$');
+        descend(root, 0, length > 0 && bytes[0] == '$');
+        while (!branches.isEmpty()) {
+            TrieNode<V> branch = branches.removeLast();
+            descend(branch, branchStarts[branches.size()], false);
+        }
         return found;
     }
 
-    private void visit(TrieNode<V> node, int from, boolean noWildcards) {
-        int step = enter(node);
-        if (!noWildcards) {
-            collect(node.below);
+    /**
+     * Follows the literal levels of the address from a node, and saves the {@code +} branches on
+     * the way for later. There is no recursion, so the stack does not grow with the number of
+     * levels.
+     *
+     * @param literalOnly true if the wildcards of the first node do not match
+     */
+    private void descend(TrieNode<V> first, int start, boolean literalOnly) {
+        TrieNode<V> node = first;
+        int from = start;
+        boolean wildcards = !literalOnly;
+        while (true) {
+            int step = enter(node);
+            if (wildcards) {
+                collect(node.below);
+            }
+            if (from > end) {
+                collect(node.exact);
+                return;
+            }
+            int to = AddressMapping.levelEnd(address, from, end);
+            if (wildcards && node.anyLevel != null) {
+                saveBranch(node.anyLevel, to + 1);
+            }
+            TrieNode<V> child = node.child(address, from, to);
+            if (child == null) {
+                misses[step] = from;
+                return;
+            }
+            node = child;
+            from = to + 1;
+            wildcards = true;
         }
-        if (from > end) {
-            collect(node.exact);
-            return;
+    }
+
+    private void saveBranch(TrieNode<V> node, int from) {
+        int index = branches.size();
+        if (index == branchStarts.length) {
+            branchStarts = Arrays.copyOf(branchStarts, 2 * index);
         }
-        int to = AddressMapping.levelEnd(address, from, end);
-        TrieNode<V> child = node.child(address, from, to);
-        if (child == null) {
-            misses[step] = from;
-        } else {
-            visit(child, to + 1, false);
-        }
-        TrieNode<V> any = node.anyLevel;
-        if (any != null && !noWildcards) {
-            visit(any, to + 1, false);
-        }
+        branchStarts[index] = from;
+        branches.add(node);
     }
 
     private int enter(TrieNode<V> node) {

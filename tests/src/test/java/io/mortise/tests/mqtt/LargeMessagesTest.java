@@ -1,0 +1,48 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.mqtt;
+
+import static io.mortise.tests.mqtt.Clients.connected;
+import static io.mortise.tests.mqtt.Clients.inbox;
+import static io.mortise.tests.mqtt.Clients.publish;
+import static io.mortise.tests.mqtt.Clients.subscribe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+
+import io.mortise.tests.mqtt.Clients.Inbox;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+/** Messages at the broker's default limits. */
+class LargeMessagesTest {
+    @Test
+    void topicsAndFiltersHaveUpTo1024Levels(@TempDir Path data) throws Exception {
+        String topic = "deep" + "/x".repeat(1023);
+        try (MqttBroker broker = MqttBroker.start(data)) {
+            Mqtt5BlockingClient client = connected(broker.mqttPort(), "deep");
+            try (Inbox inbox = inbox(client)) {
+                subscribe(client, "deep" + "/+/x".repeat(511) + "/#", 1);
+                publish(client, topic, 1, "arrived");
+                assertThat(inbox.next().getTopic()).hasToString(topic);
+            }
+            assertThatThrownBy(() -> publish(client, topic + "/x", 1, "refused"))
+                    .isInstanceOfSatisfying(
+                            Mqtt5PubAckException.class,
+                            e ->
+                                    assertThat(e.getMqttMessage().getReasonString().orElseThrow())
+                                            .hasToString(
+                                                    "the address has 1025 levels, more than 1024"));
+            assertThatThrownBy(() -> subscribe(client, topic + "/+", 1))
+                    .isInstanceOf(Mqtt5SubAckException.class);
+            client.disconnect();
+        }
+    }
+}

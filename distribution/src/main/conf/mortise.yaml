@@ -148,5 +148,8 @@ plugins:
 #  auth-jwt:                         # JSON Web Tokens as passwords; runs only where this is here
 #    keys: https://id.example/jwks   # or file:/etc/mortise/issuer.pem; or instead of it `secret`
 #    audience: mortise
+#  protocol-mqtt:
+#    maxPacketBytes: 16777216        # the largest PUBLISH
+#    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH
 #  tracing-otlp:                     # spans for OpenTelemetry; runs only where this is here: docs/administration/tracing.md
 #    endpoint: http://collector:4318

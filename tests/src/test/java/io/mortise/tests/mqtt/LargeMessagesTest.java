@@ -13,13 +13,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 
 import io.mortise.tests.mqtt.Clients.Inbox;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
 
 /** Messages at the broker's default limits. */
 class LargeMessagesTest {
@@ -43,6 +48,43 @@ class LargeMessagesTest {
             assertThatThrownBy(() -> subscribe(client, topic + "/+", 1))
                     .isInstanceOf(Mqtt5SubAckException.class);
             client.disconnect();
+        }
+    }
+
+    /** One size fits into the cache of retained messages, and the other does not. */
+    @ParameterizedTest
+    @ValueSource(ints = {5_000_000, 16_000_000})
+    void payloadOfMegabytesIsRetainedAndKeptForASession(int bytes, @TempDir Path data)
+            throws Exception {
+        String topic = "zigbee2mqtt/bridge/devices";
+        byte[] payload = new byte[bytes];
+        new Random(bytes).nextBytes(payload);
+        try (MqttBroker broker = MqttBroker.start(data)) {
+            Mqtt5BlockingClient away = Clients.v5(broker.mqttPort(), "away");
+            away.connectWith().sessionExpiryInterval(600).send();
+            subscribe(away, topic, 2);
+            away.disconnect();
+            Mqtt5BlockingClient client = connected(broker.mqttPort(), "zigbee2mqtt");
+            client.publishWith()
+                    .topic(topic)
+                    .qos(Clients.qos(2))
+                    .retain(true)
+                    .payload(payload)
+                    .send();
+            client.disconnect();
+        }
+        try (MqttBroker broker = MqttBroker.start(data)) {
+            Mqtt5BlockingClient back = Clients.v5(broker.mqttPort(), "away");
+            try (Inbox inbox = inbox(back)) {
+                back.connectWith().cleanStart(false).send();
+                assertThat(Arrays.mismatch(inbox.next().getPayloadAsBytes(), payload))
+                        .isEqualTo(-1);
+                subscribe(back, topic, 1);
+                Mqtt5Publish retained = inbox.next();
+                assertThat(retained.isRetain()).isTrue();
+                assertThat(Arrays.mismatch(retained.getPayloadAsBytes(), payload)).isEqualTo(-1);
+            }
+            back.disconnect();
         }
     }
 }

@@ -21,6 +21,10 @@ final class RetainedCache {
     static final long MAX_BYTES = 8 << 20;
 
     private static final int MAX_CONCURRENT_LOADS = 8;
+
+    /** The maximum size of all running loads. A larger load runs alone. */
+    private static final long MAX_LOADING_BYTES = 16 << 20;
+
     private static final int ENTRY_OVERHEAD_BYTES = 96;
 
     /** Receives the result of a load on the event loop that requested it. */
@@ -43,6 +47,7 @@ final class RetainedCache {
     private final ArrayDeque<Load> waiting = new ArrayDeque<>();
     private long usedBytes;
     private int running;
+    private long loadingBytes;
 
     RetainedCache(StateLog<RetainedMessage> log) {
         this.log = log;
@@ -53,6 +58,10 @@ final class RetainedCache {
      * necessary.
      */
     synchronized void add(RetainedMessage message, byte[] bytes) {
+        if (message.sizeBytes() + ENTRY_OVERHEAD_BYTES > MAX_BYTES) {
+            message.bytes = null; // It would evict all other entries, and then itself.
+            return;
+        }
         message.bytes = bytes;
         oldestFirst.add(message);
         usedBytes += message.sizeBytes() + ENTRY_OVERHEAD_BYTES;
@@ -72,14 +81,23 @@ final class RetainedCache {
     }
 
     private synchronized void startNext() {
-        if (running < MAX_CONCURRENT_LOADS && !waiting.isEmpty()) {
+        while (!waiting.isEmpty() && hasRoomFor(waiting.element())) {
+            Load load = waiting.remove();
             running++;
-            log.services().scheduler().execute(waiting.remove()::readNext);
+            loadingBytes += load.sizeBytes;
+            log.services().scheduler().execute(load::readNext);
         }
     }
 
-    private synchronized void finished() {
+    private boolean hasRoomFor(Load load) {
+        return running == 0
+                || (running < MAX_CONCURRENT_LOADS
+                        && loadingBytes + load.sizeBytes <= MAX_LOADING_BYTES);
+    }
+
+    private synchronized void finished(Load load) {
         running--;
+        loadingBytes -= load.sizeBytes;
         startNext();
     }
 
@@ -87,12 +105,14 @@ final class RetainedCache {
         private final List<RetainedMessage> messages;
         private final LoopTurn turn;
         private final Callback callback;
+        private final long sizeBytes;
         private final List<byte @Nullable []> results = new ArrayList<>();
 
         Load(List<RetainedMessage> messages, LoopTurn turn, Callback callback) {
             this.messages = messages;
             this.turn = turn;
             this.callback = callback;
+            this.sizeBytes = messages.stream().mapToLong(RetainedMessage::sizeBytes).sum();
         }
 
         void readNext() {
@@ -132,11 +152,11 @@ final class RetainedCache {
         private void complete() {
             Runnable handOver =
                     () -> {
-                        finished();
+                        finished(this);
                         callback.loaded(results);
                     };
             if (!turn.execute(handOver)) {
-                finished();
+                finished(this);
             }
         }
     }

@@ -34,13 +34,15 @@ class MqttPluginTest {
     void defaultsOfTheDescriptorAreSettings() throws IOException {
         MqttSettings settings = MqttSettings.from(new PluginConfig(defaults()));
         assertThat(settings)
-                .isEqualTo(new MqttSettings(1_048_576, 1_024, 1_000, 0xFFFFFFFFL, 0, 10));
+                .isEqualTo(
+                        new MqttSettings(16_777_216, 1_048_576, 1_024, 1_000, 0xFFFFFFFFL, 0, 10));
     }
 
     @ParameterizedTest
     @CsvSource({
         "maxPacketBytes, 63",
         "maxPacketBytes, 268435461",
+        "maxControlBytes, 63",
         "receiveMaximum, 0",
         "receiveMaximum, 65536",
         "maxInflight, 0",

@@ -172,8 +172,20 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         int length = FixedHeader.frameLength(in, handlers.settings.maxPacketBytes());
         if (length < 0) {
             fault(length);
+        } else if (length > handlers.settings.maxControlBytes() && !isPublishOfClient(in)) {
+            connection.fault(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    "packet other than PUBLISH exceeds "
+                            + handlers.settings.maxControlBytes()
+                            + " bytes");
+            return FixedHeader.TOO_LARGE;
         }
         return length;
+    }
+
+    private boolean isPublishOfClient(ByteBuf in) {
+        return connection.isConnected()
+                && in.getUnsignedByte(in.readerIndex()) >> 4 == PacketType.PUBLISH.code();
     }
 
     @Override

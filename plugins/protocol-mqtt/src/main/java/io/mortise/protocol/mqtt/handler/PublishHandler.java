@@ -29,7 +29,7 @@ final class PublishHandler {
     }
 
     void onPublish(ClientConnection connection, Publish packet) {
-        Fault fault = PublishRules.fault(packet);
+        Fault fault = PublishRules.fault(packet, settings);
         if (fault != null) {
             connection.fault(fault.reason(), fault.text());
             return;

@@ -6,6 +6,7 @@ import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
+import io.mortise.protocol.mqtt.session.MqttSettings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,15 @@ final class PublishRules {
 
     private PublishRules() {}
 
-    static @Nullable Fault fault(Publish packet) {
+    static @Nullable Fault fault(Publish packet, MqttSettings settings) {
         Properties properties = packet.properties();
         if (properties.isEmpty()) {
             return null;
+        }
+        if (properties.length() > settings.maxControlBytes()) {
+            return new Fault(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    "properties exceed " + settings.maxControlBytes() + " bytes");
         }
         if (properties.has(Property.TOPIC_ALIAS)) {
             return ALIAS; // Topic Alias Maximum is 0 (3.3.2.3.4)

@@ -8,6 +8,8 @@ import io.mortise.spi.plugin.PluginConfig;
  * The plugin's settings, which are documented in plugin.json.
  *
  * @param maxPacketBytes the maximum size of a received packet, including the fixed header
+ * @param maxControlBytes the maximum size of a packet other than PUBLISH, and of the properties of
+ *     a PUBLISH. Both take many times their size on the heap once they are decoded
  * @param receiveMaximum the maximum number of unacknowledged QoS 1 and 2 publishes from one client
  * @param maxInflight the maximum number of unacknowledged QoS 1 and 2 deliveries to one client
  * @param maxSessionExpirySeconds the maximum time that a session is kept without a connection
@@ -16,6 +18,7 @@ import io.mortise.spi.plugin.PluginConfig;
  */
 public record MqttSettings(
         int maxPacketBytes,
+        int maxControlBytes,
         int receiveMaximum,
         int maxInflight,
         long maxSessionExpirySeconds,
@@ -26,6 +29,7 @@ public record MqttSettings(
     public static MqttSettings from(PluginConfig config) {
         return new MqttSettings(
                 (int) ranged(config, "maxPacketBytes", 64, 268_435_460),
+                (int) ranged(config, "maxControlBytes", 64, 268_435_460),
                 (int) ranged(config, "receiveMaximum", 1, 65_535),
                 (int) ranged(config, "maxInflight", 1, 65_535),
                 ranged(config, "maxSessionExpirySeconds", 0, 0xFFFFFFFFL),

@@ -158,7 +158,7 @@ class ConnectTest {
 
     @Test
     void limitsOfTheServerAreTold() {
-        MqttSettings settings = new MqttSettings(1_000, 65_535, 10, 600, 30, 10);
+        MqttSettings settings = new MqttSettings(1_000, 1_000, 65_535, 10, 600, 30, 10);
         try (TestClient client = new TestClient(V5, settings)) {
             Properties wish =
                     Properties.builder().number(Property.SESSION_EXPIRY_INTERVAL, 601).build();

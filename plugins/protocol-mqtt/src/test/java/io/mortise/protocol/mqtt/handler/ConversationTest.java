@@ -16,6 +16,7 @@ import io.mortise.protocol.mqtt.codec.PacketEncoder;
 import io.mortise.protocol.mqtt.codec.Ping;
 import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.Property;
+import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.SubAck;
 import io.mortise.protocol.mqtt.codec.Subscribe;
@@ -267,7 +268,7 @@ class ConversationTest {
             PacketEncoder.encode(all, V5, Ping.REQUEST);
         }
         byte[] bytes = ByteBufUtil.getBytes(all);
-        MqttSettings settings = new MqttSettings(65_536, 50, 10, 0, 0, 10);
+        MqttSettings settings = new MqttSettings(65_536, 65_536, 50, 10, 0, 0, 10);
         try (TestClient client = new TestClient(V5, settings)) {
             for (int at = 0; at < bytes.length; at += size) {
                 int end = Math.min(bytes.length, at + size);
@@ -278,6 +279,31 @@ class ConversationTest {
                     .extracting(message -> message.address().toString())
                     .startsWith("topic/1", "topic/2")
                     .endsWith("topic/50");
+        }
+    }
+
+    @Test
+    void onlyAPayloadMayExceedTheLimitForControlData() {
+        MqttSettings settings = new MqttSettings(65_536, 100, 50, 10, 0, 0, 10);
+        Properties large = Properties.builder().user("name", "x".repeat(100)).build();
+        for (Packet refused :
+                List.of(
+                        TestClient.publish("a", 0, 0, large),
+                        new Unsubscribe(1, large, List.of("a")))) {
+            try (TestClient client = new TestClient(V5, settings)) {
+                client.send(TestClient.connect(V5));
+                client.receive(ConnAck.class);
+                client.send(
+                        Publish.of("a", 0, false, false, 0, Properties.EMPTY, new byte[1_000]),
+                        refused);
+                assertThat(client.receive(Disconnect.class).reason())
+                        .isEqualTo(ReasonCode.PACKET_TOO_LARGE);
+                assertThat(client.session().published).hasSize(1);
+            }
+        }
+        try (TestClient client = new TestClient(V5, settings)) {
+            client.send(new byte[] {0x30, 0x7F}); // the head of a PUBLISH before any CONNECT
+            assertThat(client.isClosed()).isTrue();
         }
     }
 

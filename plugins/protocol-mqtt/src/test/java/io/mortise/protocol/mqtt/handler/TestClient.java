@@ -35,7 +35,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A client in front of the real handler, over an embedded channel and a {@link FakeBroker}. */
 final class TestClient implements AutoCloseable {
-    static final MqttSettings SETTINGS = new MqttSettings(65_536, 3, 1_000, 0xFFFFFFFFL, 0, 10);
+    static final MqttSettings SETTINGS =
+            new MqttSettings(65_536, 65_536, 3, 1_000, 0xFFFFFFFFL, 0, 10);
 
     final FakeBroker broker = new FakeBroker();
     final TestMetrics metrics = new TestMetrics();

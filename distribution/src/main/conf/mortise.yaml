@@ -151,5 +151,7 @@ plugins:
 #  protocol-mqtt:
 #    maxPacketBytes: 16777216        # the largest PUBLISH
 #    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH
+#    maxInboundTopicAliases: 64      # topic aliases that a client may set
+#    maxOutboundTopicAliases: 64     # and that its deliveries use, if it accepts them
 #  tracing-otlp:                     # spans for OpenTelemetry; runs only where this is here: docs/administration/tracing.md
 #    endpoint: http://collector:4318

@@ -202,6 +202,27 @@ class FeaturesTest {
     }
 
     @Test
+    void topicAliasesWorkInBothDirections() {
+        Mqtt5BlockingClient client = Clients.v5(port, "aliases");
+        client.connectWith()
+                .restrictions()
+                .topicAliasMaximum(2)
+                .sendTopicAliasMaximum(2)
+                .applyRestrictions()
+                .send();
+        var limits = client.getConfig().getConnectionConfig().orElseThrow();
+        assertThat(limits.getRestrictionsForClient().getSendTopicAliasMaximum()).isEqualTo(2);
+        try (Inbox inbox = inbox(client)) {
+            subscribe(client, "aliases/#", 1);
+            for (int level : new int[] {1, 1, 2, 1, 3, 2, 2, 1, 3, 3}) {
+                publish(client, "aliases/" + level, 1, "x");
+                assertThat(inbox.next().getTopic()).hasToString("aliases/" + level);
+            }
+        }
+        client.disconnect();
+    }
+
+    @Test
     void unsubscribedMeansSilence() {
         Mqtt5BlockingClient client = connected(port, "unsubscribe");
         try (Inbox inbox = inbox(client)) {

@@ -216,11 +216,11 @@ class ProtocolTest {
     }
 
     @Test
-    void topicAliasIsAnError() throws IOException {
+    void topicAliasAboveTheMaximumIsAnError() throws IOException {
         try (CodecClient client = CodecClient.connectV5(port)) {
             ConnAck answer = client.open("alias", true, 0, Properties.EMPTY);
-            assertThat(answer.properties().has(Property.TOPIC_ALIAS_MAXIMUM)).isFalse();
-            Properties alias = Properties.builder().number(Property.TOPIC_ALIAS, 1).build();
+            assertThat(answer.properties().number(Property.TOPIC_ALIAS_MAXIMUM, 0)).isEqualTo(64);
+            Properties alias = Properties.builder().number(Property.TOPIC_ALIAS, 65).build();
             client.send(Publish.of("alias/a", 0, false, false, 0, alias, BODY));
             assertThat(((Disconnect) client.receive()).reason())
                     .isEqualTo(ReasonCode.TOPIC_ALIAS_INVALID);

@@ -35,7 +35,8 @@ class MqttPluginTest {
         MqttSettings settings = MqttSettings.from(new PluginConfig(defaults()));
         assertThat(settings)
                 .isEqualTo(
-                        new MqttSettings(16_777_216, 1_048_576, 1_024, 1_000, 0xFFFFFFFFL, 0, 10));
+                        new MqttSettings(
+                                16_777_216, 1_048_576, 1_024, 1_000, 0xFFFFFFFFL, 0, 10, 64, 64));
     }
 
     @ParameterizedTest
@@ -50,6 +51,8 @@ class MqttPluginTest {
         "maxSessionExpirySeconds, 4294967296",
         "maxKeepAliveSeconds, 65536",
         "connectTimeoutSeconds, 0",
+        "maxInboundTopicAliases, 65536",
+        "maxOutboundTopicAliases, -1",
     })
     void valuesOutOfRangeAreRefusedByName(String key, String value) throws IOException {
         Map<String, String> values = defaults();

@@ -121,6 +121,7 @@ final class ConnectHandler {
 
     private void accept(ClientConnection connection, Connect packet, Session session) {
         connection.connected(session, ConnectRules.keepAliveSeconds(packet, settings));
+        connection.allowOutboundAliases(ConnectRules.outboundAliases(packet, settings));
         connection.send(
                 new ConnAck(
                         session.present(),

@@ -61,6 +61,12 @@ final class ConnectRules {
         return (int) Math.min(wished, settings.maxInflight());
     }
 
+    /** Returns the number of Topic Aliases that deliveries may use [MQTT-3.1.2-26]. */
+    static int outboundAliases(Connect packet, MqttSettings settings) {
+        long accepted = packet.properties().number(Property.TOPIC_ALIAS_MAXIMUM, 0);
+        return (int) Math.min(accepted, settings.maxOutboundTopicAliases());
+    }
+
     /**
      * Returns the properties of a successful CONNACK. Omitted ones have the specification's
      * defaults.
@@ -83,6 +89,9 @@ final class ConnectRules {
         }
         if (settings.receiveMaximum() < 65_535) {
             answer.number(Property.RECEIVE_MAXIMUM, settings.receiveMaximum());
+        }
+        if (settings.maxInboundTopicAliases() > 0) {
+            answer.number(Property.TOPIC_ALIAS_MAXIMUM, settings.maxInboundTopicAliases());
         }
         return answer.number(Property.MAXIMUM_PACKET_SIZE, settings.maxPacketBytes()).build();
     }

@@ -10,6 +10,7 @@ import io.mortise.protocol.mqtt.mapping.DeliveryEncoder;
 import io.mortise.protocol.mqtt.mapping.OutboundProperties;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.Counters;
+import io.mortise.protocol.mqtt.session.OutboundAliases;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Tracing;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +36,10 @@ final class DeliveryHandler {
             return false;
         }
         int length = encoder.measure(delivery, connection.version());
+        OutboundAliases aliases = connection.outboundAliases();
+        if (aliases != null && OutboundAliases.isEligible(delivery.address())) {
+            length = addAlias(aliases, delivery, length, connection.maxPacketBytes());
+        }
         if (length > connection.maxPacketBytes()) {
             discard(connection, delivery);
             return true;
@@ -54,6 +59,22 @@ final class DeliveryHandler {
             tracing.delivered(connection.peer(), delivery, null, delivery.duplicate());
         }
         return true;
+    }
+
+    /**
+     * Adds a Topic Alias to the measured delivery, and returns its new size. An alias is assigned
+     * only if the packet that announces it fits the client's Maximum Packet Size, because the
+     * client must not miss that packet.
+     */
+    private int addAlias(
+            OutboundAliases aliases, Delivery delivery, int length, int maxPacketBytes) {
+        int known = aliases.find(delivery.address());
+        if (known != OutboundAliases.NONE) {
+            return encoder.addAlias(delivery, known, true);
+        }
+        return encoder.lengthWithNewAlias(delivery) > maxPacketBytes
+                ? length
+                : encoder.addAlias(delivery, aliases.assign(delivery.address()), false);
     }
 
     void onAcknowledgement(ClientConnection connection, Acknowledgement packet) {

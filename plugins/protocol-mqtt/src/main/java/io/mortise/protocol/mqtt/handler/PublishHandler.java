@@ -3,15 +3,20 @@
 package io.mortise.protocol.mqtt.handler;
 
 import io.mortise.protocol.mqtt.codec.PacketType;
+import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.mapping.AddressCache;
 import io.mortise.protocol.mqtt.mapping.InboundMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.protocol.mqtt.session.InboundAliases;
 import io.mortise.protocol.mqtt.session.MqttSettings;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Tracing;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles PUBLISH from a client (MQTT 5.0, 3.3), and acknowledges it once the broker has stored it.
@@ -40,8 +45,40 @@ final class PublishHandler {
                     "more than " + settings.receiveMaximum() + " unacknowledged publishes");
             return;
         }
-        connection.loop().countPublish(packet.payloadLength());
-        publish(connection, packet);
+        Address address =
+                packet.properties().has(Property.TOPIC_ALIAS)
+                        ? resolveAlias(connection, packet)
+                        : addresses.of(packet);
+        if (address != null) {
+            connection.loop().countPublish(packet.payloadLength());
+            publish(connection, packet, address);
+        }
+    }
+
+    /**
+     * Returns the address of a PUBLISH with a Topic Alias (3.3.4), or closes the connection and
+     * returns null.
+     */
+    private @Nullable Address resolveAlias(ClientConnection connection, Publish packet) {
+        InboundAliases aliases = connection.inboundAliases(settings.maxInboundTopicAliases());
+        int alias = (int) packet.properties().number(Property.TOPIC_ALIAS, 0);
+        if (packet.topicLength() == 0) {
+            Address known = aliases.get(alias);
+            if (known == null) {
+                connection.fault(
+                        ReasonCode.PROTOCOL_ERROR,
+                        "topic alias " + alias + " was not set on this connection");
+            }
+            return known;
+        }
+        Address address = addresses.of(packet);
+        if (!aliases.set(alias, address)) {
+            connection.fault(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the topic names of all aliases exceed " + aliases.maxBytes() + " bytes");
+            return null;
+        }
+        return address;
     }
 
     void onRelease(ClientConnection connection, int packetId) {
@@ -50,9 +87,9 @@ final class PublishHandler {
                 .release(packetId, answers.take(connection, PacketType.PUBCOMP, packetId));
     }
 
-    private void publish(ClientConnection connection, Publish packet) {
+    private void publish(ClientConnection connection, Publish packet, Address address) {
         Session session = connection.session();
-        Message message = InboundMapping.message(packet, addresses.of(packet));
+        Message message = InboundMapping.message(packet, address);
         int packetId = packet.packetId();
         Session.PublishCallback answer =
                 switch (packet.qos()) {

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks a well-formed PUBLISH for properties that a client may not send. Has no side effects. */
 final class PublishRules {
-    private static final Fault ALIAS =
-            new Fault(ReasonCode.TOPIC_ALIAS_INVALID, "topic aliases are not supported");
+
     private static final Fault IDENTIFIER =
             new Fault(ReasonCode.PROTOCOL_ERROR, "subscription identifier from a client");
 
@@ -30,7 +29,15 @@ final class PublishRules {
                     "properties exceed " + settings.maxControlBytes() + " bytes");
         }
         if (properties.has(Property.TOPIC_ALIAS)) {
-            return ALIAS; // Topic Alias Maximum is 0 (3.3.2.3.4)
+            long alias = properties.number(Property.TOPIC_ALIAS, 0);
+            if (alias == 0 || alias > settings.maxInboundTopicAliases()) { // 3.3.2.3.4
+                return new Fault(
+                        ReasonCode.TOPIC_ALIAS_INVALID,
+                        "topic alias "
+                                + alias
+                                + " is 0 or exceeds the Topic Alias Maximum of "
+                                + settings.maxInboundTopicAliases());
+            }
         }
         return properties.has(Property.SUBSCRIPTION_IDENTIFIER) ? IDENTIFIER : null; // 3.3.4-6
     }

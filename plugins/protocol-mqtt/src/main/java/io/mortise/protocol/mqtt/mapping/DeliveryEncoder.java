@@ -19,10 +19,17 @@ public final class DeliveryEncoder {
     /** The attachment slot that caches the shared MQTT 5.0 properties. */
     private static final int SHARED_PROPERTIES = 0;
 
+    /** The encoded size of a Topic Alias property. */
+    private static final int ALIAS_BYTES = 3;
+
     private final OutboundProperties properties;
     private ProtocolVersion version = ProtocolVersion.V3_1_1;
     private ByteBuf shared = Unpooled.EMPTY_BUFFER;
     private int propertiesLength;
+    private int topicLength;
+
+    /** The Topic Alias, or 0 if there is none. */
+    private int alias;
 
     public DeliveryEncoder(OutboundProperties properties) {
         this.properties = properties;
@@ -33,6 +40,8 @@ public final class DeliveryEncoder {
         version = spoken;
         shared = Unpooled.EMPTY_BUFFER;
         propertiesLength = 0;
+        topicLength = delivery.address().bytes().length;
+        alias = 0;
         if (spoken.isV5()) {
             shared = shared(delivery);
             propertiesLength = shared.readableBytes();
@@ -40,11 +49,35 @@ public final class DeliveryEncoder {
                 propertiesLength += PropertyEncoder.subscriptionIdentifierLength(identifier);
             }
         }
+        return length(delivery, topicLength, propertiesLength);
+    }
+
+    /**
+     * Returns the size that the most recently measured delivery would have with its topic name and
+     * an alias.
+     */
+    public int lengthWithNewAlias(Delivery delivery) {
+        return length(delivery, topicLength, propertiesLength + ALIAS_BYTES);
+    }
+
+    /**
+     * Adds a Topic Alias to the most recently measured delivery, and returns its new size.
+     *
+     * @param known true if the client knows the alias, so that the topic name is omitted
+     */
+    public int addAlias(Delivery delivery, int topicAlias, boolean known) {
+        alias = topicAlias;
+        propertiesLength += ALIAS_BYTES;
+        topicLength = known ? 0 : topicLength;
+        return length(delivery, topicLength, propertiesLength);
+    }
+
+    private int length(Delivery delivery, int topicBytes, int propertyBytes) {
         return PacketEncoder.publishLength(
-                spoken,
+                version,
                 delivery.qos(),
-                delivery.address().bytes().length,
-                propertiesLength,
+                topicBytes,
+                propertyBytes,
                 delivery.payload().readableBytes());
     }
 
@@ -56,10 +89,10 @@ public final class DeliveryEncoder {
                 out,
                 version,
                 flags(delivery, qos),
-                topic.length,
+                topicLength,
                 propertiesLength,
                 delivery.payload().readableBytes());
-        out.writeBytes(topic);
+        out.writeBytes(topic, 0, topicLength);
         if (qos > 0) {
             out.writeShort(delivery.deliveryId());
         }
@@ -72,6 +105,9 @@ public final class DeliveryEncoder {
     private void writeProperties(ByteBuf out, Delivery delivery) {
         PacketEncoder.propertyLength(out, propertiesLength);
         out.writeBytes(shared, shared.readerIndex(), shared.readableBytes());
+        if (alias != 0) {
+            PropertyEncoder.number(out, Property.TOPIC_ALIAS, alias);
+        }
         for (int identifier : delivery.subscriptionIdentifiers()) {
             PropertyEncoder.number(out, Property.SUBSCRIPTION_IDENTIFIER, identifier);
         }

@@ -51,6 +51,8 @@ public final class ClientConnection extends OpenConnection {
     private int maxPacketBytes = Integer.MAX_VALUE;
     private boolean problemInformation = true;
     private boolean bridge;
+    private @Nullable InboundAliases inboundAliases;
+    private @Nullable OutboundAliases outboundAliases;
     private int unanswered;
     private int keepAliveTicks;
     private int lastReadTick;
@@ -129,6 +131,24 @@ public final class ClientConnection extends OpenConnection {
     /** The client's Maximum Packet Size. */
     public int maxPacketBytes() {
         return maxPacketBytes;
+    }
+
+    /** Returns the aliases that the client has set. They are created on first use. */
+    public InboundAliases inboundAliases(int maxAliases) {
+        if (inboundAliases == null) {
+            inboundAliases = new InboundAliases(maxAliases);
+        }
+        return inboundAliases;
+    }
+
+    /** Returns the aliases of deliveries, or null if deliveries have none. */
+    public @Nullable OutboundAliases outboundAliases() {
+        return outboundAliases;
+    }
+
+    /** Lets deliveries use up to {@code maxAliases} aliases; 0 means none. */
+    public void allowOutboundAliases(int maxAliases) {
+        outboundAliases = maxAliases == 0 ? null : new OutboundAliases(maxAliases);
     }
 
     /** Returns the negotiated connection parameters for display; empty unless connected. */

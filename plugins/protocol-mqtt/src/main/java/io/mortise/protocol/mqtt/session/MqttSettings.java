@@ -15,6 +15,8 @@ import io.mortise.spi.plugin.PluginConfig;
  * @param maxSessionExpirySeconds the maximum time that a session is kept without a connection
  * @param maxKeepAliveSeconds the maximum keep alive granted to 5.0 clients
  * @param connectTimeoutSeconds the time within which a complete, valid CONNECT must arrive
+ * @param maxInboundTopicAliases the Topic Alias Maximum that is announced to clients
+ * @param maxOutboundTopicAliases the maximum number of aliases in deliveries to one client
  */
 public record MqttSettings(
         int maxPacketBytes,
@@ -23,7 +25,9 @@ public record MqttSettings(
         int maxInflight,
         long maxSessionExpirySeconds,
         int maxKeepAliveSeconds,
-        int connectTimeoutSeconds) {
+        int connectTimeoutSeconds,
+        int maxInboundTopicAliases,
+        int maxOutboundTopicAliases) {
 
     /** Reads the settings, refusing values that MQTT cannot express. */
     public static MqttSettings from(PluginConfig config) {
@@ -34,7 +38,9 @@ public record MqttSettings(
                 (int) ranged(config, "maxInflight", 1, 65_535),
                 ranged(config, "maxSessionExpirySeconds", 0, 0xFFFFFFFFL),
                 (int) ranged(config, "maxKeepAliveSeconds", 0, 65_535),
-                (int) ranged(config, "connectTimeoutSeconds", 1, 3_600));
+                (int) ranged(config, "connectTimeoutSeconds", 1, 3_600),
+                (int) ranged(config, "maxInboundTopicAliases", 0, 65_535),
+                (int) ranged(config, "maxOutboundTopicAliases", 0, 65_535));
     }
 
     private static long ranged(PluginConfig config, String key, long least, long most) {

@@ -40,7 +40,7 @@ class ConnectTest {
             assertThat(properties.has(Property.SHARED_SUBSCRIPTION_AVAILABLE)).isFalse();
             assertThat(properties.number(Property.MAXIMUM_PACKET_SIZE, 0)).isEqualTo(65_536);
             assertThat(properties.number(Property.RECEIVE_MAXIMUM, 0)).isEqualTo(3);
-            assertThat(properties.has(Property.TOPIC_ALIAS_MAXIMUM)).isFalse();
+            assertThat(properties.number(Property.TOPIC_ALIAS_MAXIMUM, 0)).isEqualTo(2);
             assertThat(properties.has(Property.ASSIGNED_CLIENT_IDENTIFIER)).isFalse();
             assertThat(properties.has(Property.SERVER_KEEP_ALIVE)).isFalse();
             assertThat(properties.has(Property.SESSION_EXPIRY_INTERVAL)).isFalse();
@@ -158,7 +158,7 @@ class ConnectTest {
 
     @Test
     void limitsOfTheServerAreTold() {
-        MqttSettings settings = new MqttSettings(1_000, 1_000, 65_535, 10, 600, 30, 10);
+        MqttSettings settings = new MqttSettings(1_000, 1_000, 65_535, 10, 600, 30, 10, 0, 0);
         try (TestClient client = new TestClient(V5, settings)) {
             Properties wish =
                     Properties.builder().number(Property.SESSION_EXPIRY_INTERVAL, 601).build();

@@ -165,8 +165,8 @@ class PublishTest {
     }
 
     @Test
-    void topicAliasIsInvalid() {
-        Properties alias = Properties.builder().number(Property.TOPIC_ALIAS, 1).build();
+    void topicAliasAboveTheMaximumIsInvalid() {
+        Properties alias = Properties.builder().number(Property.TOPIC_ALIAS, 3).build();
         assertDisconnected(TestClient.publish("a", 0, 0, alias), ReasonCode.TOPIC_ALIAS_INVALID);
         assertDisconnected(TestClient.publish("", 0, 0, alias), ReasonCode.TOPIC_ALIAS_INVALID);
     }

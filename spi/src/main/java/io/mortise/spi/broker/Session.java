@@ -79,6 +79,14 @@ public interface Session {
     void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback);
 
     /**
+     * Returns the stage of a delivery, so that a protocol can refuse the wrong kind of
+     * acknowledgement.
+     */
+    default DeliveryStage stage(int deliveryId) {
+        return DeliveryStage.UNKNOWN;
+    }
+
+    /**
      * Completes a delivery, after the client has acknowledged it (QoS 1) or completed it (QoS 2).
      * An unknown identifier is ignored.
      */
@@ -111,6 +119,18 @@ public interface Session {
      * after {@link Receiver#closed} was called.
      */
     void close(End end);
+
+    /** What a delivery in flight waits for. */
+    enum DeliveryStage {
+        /** The identifier is not in flight, or the session does not report stages. */
+        UNKNOWN,
+        /** A QoS 1 delivery waits for {@link Session#acknowledge}. */
+        AWAITS_ACKNOWLEDGEMENT,
+        /** A QoS 2 delivery waits for {@link Session#received}. */
+        AWAITS_RECEIPT,
+        /** A QoS 2 delivery was received, and waits for {@link Session#acknowledge}. */
+        AWAITS_COMPLETION
+    }
 
     /** The way in which a connection ended. */
     enum End {

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -224,6 +226,48 @@ class ProtocolTest {
             client.send(Publish.of("alias/a", 0, false, false, 0, alias, BODY));
             assertThat(((Disconnect) client.receive()).reason())
                     .isEqualTo(ReasonCode.TOPIC_ALIAS_INVALID);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, PUBREC", "1, PUBCOMP", "2, PUBACK", "2, PUBCOMP"})
+    void wrongKindOfAcknowledgementIsAProtocolErrorAndLosesNothing(int qos, PacketType wrong)
+            throws IOException {
+        String name = "wrong/" + qos + wrong;
+        Properties kept = Properties.builder().number(Property.SESSION_EXPIRY_INTERVAL, 60).build();
+        try (CodecClient client = CodecClient.connectV5(port);
+                CodecClient publisher = CodecClient.connectV5(port)) {
+            client.open(name, true, 0, kept);
+            client.subscribe(name, qos);
+            publisher.open("", true);
+            publisher.publish(name, qos, 1, BODY);
+            client.acknowledge(wrong, ((Publish) client.receive()).packetId());
+            assertThat(((Disconnect) client.receive()).reason())
+                    .isEqualTo(ReasonCode.PROTOCOL_ERROR);
+        }
+        try (CodecClient client = CodecClient.connectV5(port)) {
+            client.open(name, false, 0, kept);
+            assertThat(((Publish) client.receive()).isDuplicate()).isTrue();
+        }
+    }
+
+    @Test
+    void receivedDeliveryAcceptsAnotherPubrecButNoPuback() throws IOException {
+        try (CodecClient client = CodecClient.connectV5(port);
+                CodecClient publisher = CodecClient.connectV5(port)) {
+            client.open("", true);
+            client.subscribe("wrong/received", 2);
+            publisher.open("", true);
+            publisher.publish("wrong/received", 2, 1, BODY);
+            int id = ((Publish) client.receive()).packetId();
+            for (int i = 0; i < 2; i++) {
+                client.acknowledge(PacketType.PUBREC, id);
+                assertThat(((Acknowledgement) client.receive()).type())
+                        .isEqualTo(PacketType.PUBREL);
+            }
+            client.acknowledge(PacketType.PUBACK, id);
+            assertThat(((Disconnect) client.receive()).reason())
+                    .isEqualTo(ReasonCode.PROTOCOL_ERROR);
         }
     }
 

@@ -510,6 +510,20 @@ final class OnlineSession
     }
 
     @Override
+    public DeliveryStage stage(int deliveryId) {
+        int slot = delivered(deliveryId);
+        if (slot < 0) {
+            return DeliveryStage.UNKNOWN;
+        }
+        if (inFlight.qos(slot) == 1) {
+            return DeliveryStage.AWAITS_ACKNOWLEDGEMENT;
+        }
+        return inFlight.state(slot) == InFlight.RECEIVED
+                ? DeliveryStage.AWAITS_COMPLETION
+                : DeliveryStage.AWAITS_RECEIPT;
+    }
+
+    @Override
     public void acknowledge(int deliveryId) {
         int slot = delivered(deliveryId);
         if (slot < 0) {

@@ -12,6 +12,7 @@ import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.OutboundAliases;
 import io.mortise.spi.broker.Delivery;
+import io.mortise.spi.broker.Session.DeliveryStage;
 import io.mortise.spi.broker.Tracing;
 import io.netty.buffer.ByteBuf;
 
@@ -79,6 +80,17 @@ final class DeliveryHandler {
 
     void onAcknowledgement(ClientConnection connection, Acknowledgement packet) {
         int deliveryId = packet.packetId();
+        PacketType expected = expected(connection.session().stage(deliveryId), packet.type());
+        if (packet.type() != expected) {
+            connection.fault(
+                    ReasonCode.PROTOCOL_ERROR,
+                    packet.type()
+                            + " for packet identifier "
+                            + deliveryId
+                            + ", which awaits "
+                            + expected);
+            return;
+        }
         boolean done = packet.type() != PacketType.PUBREC || packet.reason().isError();
         if (done) {
             connection.session().acknowledge(deliveryId); // An error also ends the flow (4.3.3).
@@ -87,6 +99,20 @@ final class DeliveryHandler {
                     .session()
                     .received(deliveryId, answers.take(connection, PacketType.PUBREL, deliveryId));
         }
+    }
+
+    /**
+     * Returns {@code actual} if a delivery at this stage accepts it (4.3), and otherwise the type
+     * that it awaits.
+     */
+    private static PacketType expected(DeliveryStage stage, PacketType actual) {
+        return switch (stage) {
+            case AWAITS_ACKNOWLEDGEMENT -> PacketType.PUBACK;
+            case AWAITS_RECEIPT -> PacketType.PUBREC;
+            // A client repeats its PUBREC if the PUBREL is late.
+            case AWAITS_COMPLETION -> actual == PacketType.PUBREC ? actual : PacketType.PUBCOMP;
+            case UNKNOWN -> actual;
+        };
     }
 
     void release(ClientConnection connection, int deliveryId) {

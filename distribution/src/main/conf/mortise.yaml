@@ -153,5 +153,6 @@ plugins:
 #    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH
 #    maxInboundTopicAliases: 64      # topic aliases that a client may set
 #    maxOutboundTopicAliases: 64     # and that its deliveries use, if it accepts them
+#    responseInformation: "responses/{client_id}" # told to clients that ask where their response topics begin
 #  tracing-otlp:                     # spans for OpenTelemetry; runs only where this is here: docs/administration/tracing.md
 #    endpoint: http://collector:4318

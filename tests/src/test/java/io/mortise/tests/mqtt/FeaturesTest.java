@@ -223,6 +223,19 @@ class FeaturesTest {
     }
 
     @Test
+    void responseInformationNamesTheClient() {
+        Mqtt5BlockingClient client = Clients.v5(port, "asker");
+        var answer =
+                client.connectWith()
+                        .restrictions()
+                        .requestResponseInformation(true)
+                        .applyRestrictions()
+                        .send();
+        assertThat(answer.getResponseInformation().orElseThrow()).hasToString("responses/asker");
+        client.disconnect();
+    }
+
+    @Test
     void unsubscribedMeansSilence() {
         Mqtt5BlockingClient client = connected(port, "unsubscribe");
         try (Inbox inbox = inbox(client)) {

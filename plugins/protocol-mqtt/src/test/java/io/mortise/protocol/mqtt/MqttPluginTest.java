@@ -36,7 +36,16 @@ class MqttPluginTest {
         assertThat(settings)
                 .isEqualTo(
                         new MqttSettings(
-                                16_777_216, 1_048_576, 1_024, 1_000, 0xFFFFFFFFL, 0, 10, 64, 64));
+                                16_777_216,
+                                1_048_576,
+                                1_024,
+                                1_000,
+                                0xFFFFFFFFL,
+                                0,
+                                10,
+                                64,
+                                64,
+                                "responses/{client_id}"));
     }
 
     @ParameterizedTest
@@ -51,6 +60,7 @@ class MqttPluginTest {
         "maxSessionExpirySeconds, 4294967296",
         "maxKeepAliveSeconds, 65536",
         "connectTimeoutSeconds, 0",
+        "responseInformation, responses/+",
         "maxInboundTopicAliases, 65536",
         "maxOutboundTopicAliases, -1",
     })
@@ -68,7 +78,7 @@ class MqttPluginTest {
             assertThat(in).isNotNull();
             String json = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             Pattern setting =
-                    Pattern.compile("\"(\\w+)\": \\{\"type\": \"integer\", \"default\": (\\d+)");
+                    Pattern.compile("\"(\\w+)\": \\{\"type\": \"\\w+\", \"default\": \"?([^\",]*)");
             Matcher matcher = setting.matcher(json);
             Map<String, String> values = new HashMap<>();
             while (matcher.find()) {

@@ -163,6 +163,11 @@ public final class Properties {
             return this;
         }
 
+        /** Returns the encoded size in bytes of the properties that were added so far. */
+        public int length() {
+            return out.writerIndex();
+        }
+
         /** Returns the properties. The builder must not be used afterwards. */
         public Properties build() {
             Properties properties = new Properties();

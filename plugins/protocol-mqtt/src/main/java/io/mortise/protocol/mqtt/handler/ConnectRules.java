@@ -7,12 +7,18 @@ import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
+import io.mortise.protocol.mqtt.codec.TopicSyntax;
 import io.mortise.protocol.mqtt.session.MqttSettings;
+import io.mortise.spi.security.AccessRule;
+import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
 /** Validates a CONNECT and negotiates the connection's limits. Has no side effects. */
 final class ConnectRules {
+    /** The most that a CONNACK's headers and the head of one text property take. */
+    private static final int CONNACK_OVERHEAD_BYTES = 14;
+
     private ConnectRules() {}
 
     /**
@@ -93,6 +99,41 @@ final class ConnectRules {
         if (settings.maxInboundTopicAliases() > 0) {
             answer.number(Property.TOPIC_ALIAS_MAXIMUM, settings.maxInboundTopicAliases());
         }
-        return answer.number(Property.MAXIMUM_PACKET_SIZE, settings.maxPacketBytes()).build();
+        answer.number(Property.MAXIMUM_PACKET_SIZE, settings.maxPacketBytes());
+        String information = responseInformation(packet, clientId, settings);
+        if (information != null && fits(information, answer, packet)) {
+            answer.text(Property.RESPONSE_INFORMATION, information);
+        }
+        return answer.build();
+    }
+
+    /**
+     * Returns the Response Information (3.2.2.3.15), or null if there is none. A client identifier
+     * that is not a single topic level gets none, because its topics would be invalid or lie below
+     * those of another client.
+     */
+    private static @Nullable String responseInformation(
+            Connect packet, String clientId, MqttSettings settings) {
+        String template = settings.responseInformation();
+        boolean requested =
+                packet.properties().number(Property.REQUEST_RESPONSE_INFORMATION, 0) == 1;
+        if (!requested || template.isEmpty()) { // [MQTT-3.1.2-28]
+            return null;
+        }
+        boolean oneLevel = TopicSyntax.isName(clientId) && clientId.indexOf('/') < 0;
+        return oneLevel || !template.contains(AccessRule.CLIENT_ID)
+                ? template.replace(AccessRule.CLIENT_ID, clientId)
+                : null;
+    }
+
+    /**
+     * Returns true if the CONNACK stays within the client's Maximum Packet Size with a further text
+     * property.
+     */
+    private static boolean fits(String text, Properties.Builder answer, Connect packet) {
+        int bytes = ByteBufUtil.utf8Bytes(text);
+        return bytes <= 0xFFFF
+                && CONNACK_OVERHEAD_BYTES + answer.length() + bytes
+                        <= packet.properties().number(Property.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE);
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.mqtt.session;
 
+import io.mortise.protocol.mqtt.codec.TopicSyntax;
 import io.mortise.spi.plugin.PluginConfig;
 
 /**
@@ -17,6 +18,7 @@ import io.mortise.spi.plugin.PluginConfig;
  * @param connectTimeoutSeconds the time within which a complete, valid CONNECT must arrive
  * @param maxInboundTopicAliases the Topic Alias Maximum that is announced to clients
  * @param maxOutboundTopicAliases the maximum number of aliases in deliveries to one client
+ * @param responseInformation the template of the Response Information; empty if none is given
  */
 public record MqttSettings(
         int maxPacketBytes,
@@ -27,7 +29,8 @@ public record MqttSettings(
         int maxKeepAliveSeconds,
         int connectTimeoutSeconds,
         int maxInboundTopicAliases,
-        int maxOutboundTopicAliases) {
+        int maxOutboundTopicAliases,
+        String responseInformation) {
 
     /** Reads the settings, refusing values that MQTT cannot express. */
     public static MqttSettings from(PluginConfig config) {
@@ -40,7 +43,21 @@ public record MqttSettings(
                 (int) ranged(config, "maxKeepAliveSeconds", 0, 65_535),
                 (int) ranged(config, "connectTimeoutSeconds", 1, 3_600),
                 (int) ranged(config, "maxInboundTopicAliases", 0, 65_535),
-                (int) ranged(config, "maxOutboundTopicAliases", 0, 65_535));
+                (int) ranged(config, "maxOutboundTopicAliases", 0, 65_535),
+                topicOrEmpty(config, "responseInformation"));
+    }
+
+    private static String topicOrEmpty(PluginConfig config, String key) {
+        String value = config.text(key);
+        if (!value.isEmpty() && !TopicSyntax.isName(value)) {
+            throw new IllegalArgumentException(
+                    "protocol-mqtt: "
+                            + key
+                            + " is '"
+                            + value
+                            + "', but must be a topic name without wildcards, or empty");
+        }
+        return value;
     }
 
     private static long ranged(PluginConfig config, String key, long least, long most) {

@@ -20,6 +20,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Sessions;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -158,7 +159,7 @@ class ConnectTest {
 
     @Test
     void limitsOfTheServerAreTold() {
-        MqttSettings settings = new MqttSettings(1_000, 1_000, 65_535, 10, 600, 30, 10, 0, 0);
+        MqttSettings settings = new MqttSettings(1_000, 1_000, 65_535, 10, 600, 30, 10, 0, 0, "");
         try (TestClient client = new TestClient(V5, settings)) {
             Properties wish =
                     Properties.builder().number(Property.SESSION_EXPIRY_INTERVAL, 601).build();
@@ -208,6 +209,23 @@ class ConnectTest {
             client.send(TestClient.connect(V3_1_1));
             assertThat(client.receiveBytes()).containsExactly(0x20, 2, 0, v311);
             assertThat(client.isClosed()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"d, 1, 100, r/d", "d, 0, 100,", "d/e, 1, 100,", "d+, 1, 100,", "d, 1, 20,"})
+    void responseInformationIsGivenIfRequestedValidAndSmallEnough(
+            String clientId, int requested, int maxPacketBytes, @Nullable String expected) {
+        Properties properties =
+                Properties.builder()
+                        .number(Property.REQUEST_RESPONSE_INFORMATION, requested)
+                        .number(Property.MAXIMUM_PACKET_SIZE, maxPacketBytes)
+                        .build();
+        try (TestClient client = new TestClient(V5)) {
+            client.send(new Connect(V5, true, 0, clientId, properties, null, null, null));
+            ConnAck answer = client.receive(ConnAck.class);
+            assertThat(answer.reason()).isEqualTo(ReasonCode.SUCCESS);
+            assertThat(answer.properties().text(Property.RESPONSE_INFORMATION)).isEqualTo(expected);
         }
     }
 

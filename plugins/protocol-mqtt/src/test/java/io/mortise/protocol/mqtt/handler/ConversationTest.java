@@ -268,7 +268,7 @@ class ConversationTest {
             PacketEncoder.encode(all, V5, Ping.REQUEST);
         }
         byte[] bytes = ByteBufUtil.getBytes(all);
-        MqttSettings settings = new MqttSettings(65_536, 65_536, 50, 10, 0, 0, 10, 0, 0);
+        MqttSettings settings = new MqttSettings(65_536, 65_536, 50, 10, 0, 0, 10, 0, 0, "");
         try (TestClient client = new TestClient(V5, settings)) {
             for (int at = 0; at < bytes.length; at += size) {
                 int end = Math.min(bytes.length, at + size);
@@ -284,7 +284,7 @@ class ConversationTest {
 
     @Test
     void onlyAPayloadMayExceedTheLimitForControlData() {
-        MqttSettings settings = new MqttSettings(65_536, 100, 50, 10, 0, 0, 10, 0, 0);
+        MqttSettings settings = new MqttSettings(65_536, 100, 50, 10, 0, 0, 10, 0, 0, "");
         Properties large = Properties.builder().user("name", "x".repeat(100)).build();
         for (Packet refused :
                 List.of(

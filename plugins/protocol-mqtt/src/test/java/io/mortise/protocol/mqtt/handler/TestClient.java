@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 /** A client in front of the real handler, over an embedded channel and a {@link FakeBroker}. */
 final class TestClient implements AutoCloseable {
     static final MqttSettings SETTINGS =
-            new MqttSettings(65_536, 65_536, 3, 1_000, 0xFFFFFFFFL, 0, 10, 2, 2);
+            new MqttSettings(65_536, 65_536, 3, 1_000, 0xFFFFFFFFL, 0, 10, 2, 2, "r/{client_id}");
 
     final FakeBroker broker = new FakeBroker();
     final TestMetrics metrics = new TestMetrics();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.debezium.columns;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.event.DeleteRowsEventData;
 import com.github.shyiko.mysql.binlog.event.Event;
@@ -19,6 +21,7 @@ import io.debezium.relational.Column;
 import io.debezium.relational.RelationalDatabaseSchema;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
+import io.mortise.connector.debezium.client.Database;
 
 import java.io.Serializable;
 import java.nio.charset.Charset;
@@ -35,9 +38,9 @@ import java.util.regex.Pattern;
 
 /**
  * Decodes the values in the rows of a binary log that Debezium would change: {@code latin1} text,
- * labels with escapes, times inside JSON, and dates with a zero part. A converter cannot do this,
- * because it sees neither a column's labels nor the original bytes. Runs on the thread of the log's
- * client, ahead of Debezium's listener.
+ * labels with escapes, numbers and times inside JSON, and dates with a zero part. A converter
+ * cannot do this, because it sees neither a column's labels nor the original bytes. Runs on the
+ * thread of the log's client, ahead of Debezium's listener.
  */
 public final class ExactRows implements BinaryLogClient.EventListener {
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
@@ -51,6 +54,9 @@ public final class ExactRows implements BinaryLogClient.EventListener {
     private final BinaryLogClient client;
     private final ColumnModes modes;
     private final Consumer<String> report;
+
+    /** MariaDB logs JSON as text, which looks like the binary form if it begins with a newline. */
+    private final boolean jsonIsText;
 
     /** The captured tables of the current transaction, by their number in the log. */
     private final Map<Long, Table> tables = new HashMap<>();
@@ -72,6 +78,7 @@ public final class ExactRows implements BinaryLogClient.EventListener {
         this.client = client;
         this.modes = ColumnModes.of(settings);
         this.report = report;
+        jsonIsText = Database.MARIADB.connectorClass().equals(settings.get("connector.class"));
     }
 
     @Override
@@ -113,7 +120,7 @@ public final class ExactRows implements BinaryLogClient.EventListener {
             Column column = columns.get(i);
             if (row[i] instanceof byte[] bytes) {
                 if (column.typeName().equalsIgnoreCase("JSON")) {
-                    row[i] = BinaryJson.decode(bytes);
+                    row[i] = jsonIsText ? new String(bytes, UTF_8) : BinaryJson.decode(bytes);
                 } else if ("latin1".equalsIgnoreCase(column.charsetName())
                         && TEXT.contains(column.jdbcType())) {
                     row[i] = decode(bytes);

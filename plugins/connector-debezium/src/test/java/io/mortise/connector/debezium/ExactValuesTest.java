@@ -93,4 +93,41 @@ class ExactValuesTest {
     private static String json(String row) throws Exception {
         return JSON.readTree(row).path("j").asText().replace(" ", "").replaceAll("x{9,}", "x");
     }
+
+    @Test
+    void outputSettingsOfPostgresChangeNoValue() throws Exception {
+        pipelines.execute(
+                Store.POSTGRESQL,
+                """
+                CREATE TABLE styled (id int PRIMARY KEY, d float8, f float4, i interval, b bytea,
+                  t timestamp, ds float8[], bs bytea[], r daterange, n interval[], m mood);
+                INSERT INTO styled VALUES (1, 0.30000000000000004, 1.2345678,
+                  '1 year 2 months 3 days 04:05:06', '\\x00ff5c', '2026-03-04 10:00',
+                  '{0.30000000000000004}', ARRAY['\\x00ff'::bytea], '[2026-03-04,2026-04-03)',
+                  '{1 year 3 days}', 'good');
+                CREATE ROLE styled SUPERUSER LOGIN;
+                ALTER ROLE styled SET extra_float_digits = 0;
+                ALTER ROLE styled SET IntervalStyle = sql_standard;
+                ALTER ROLE styled SET bytea_output = escape;
+                ALTER ROLE styled SET DateStyle = 'SQL, DMY'
+                """);
+        String topic =
+                pipelines.capture(
+                        Store.POSTGRESQL,
+                        "styled",
+                        "database.user=styled",
+                        "driver.options=-c bytea_output=escape -c mortise.own=kept",
+                        "database.initial.statements=SELECT current_setting('mortise.own')");
+        pipelines.broker.read(topic, 1);
+        pipelines.execute(Store.POSTGRESQL, "UPDATE styled SET id = id");
+        assertThat(pipelines.broker.read(topic, 2))
+                .extracting(it -> it.value())
+                .containsOnly(
+                        """
+                        {"id":1,"d":0.30000000000000004,"f":1.2345678,"i":"P1Y2M3DT4H5M6S",\
+                        "b":"AP9c","t":"2026-03-04T10:00:00Z","ds":[0.30000000000000004],\
+                        "bs":["AP8="],"r":"[2026-03-04,2026-04-03)","n":["1 year 3 days"],\
+                        "m":"good"}\
+                        """);
+    }
 }

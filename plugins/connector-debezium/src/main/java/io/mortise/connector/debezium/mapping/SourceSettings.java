@@ -44,6 +44,14 @@ public final class SourceSettings {
     private static final String MONGODB_CAPTURE = "capture.mode";
 
     /**
+     * The output formats that Debezium can read without loss. As startup options they override the
+     * settings of the database and role, and apply to the replication connection too. The driver
+     * sets DateStyle itself.
+     */
+    private static final String POSTGRES_OUTPUT =
+            "-c extra_float_digits=3 -c IntervalStyle=postgres -c bytea_output=hex";
+
+    /**
      * Overrides of Debezium's defaults that suit schemaless records and a single-process broker.
      */
     private static final Map<String, String> OTHER_DEFAULTS =
@@ -255,6 +263,7 @@ public final class SourceSettings {
             ColumnModes.install(all, database == Database.POSTGRESQL);
         }
         if (database == Database.POSTGRESQL) {
+            all.merge("driver.options", POSTGRES_OUTPUT, (given, own) -> given + " " + own);
             // The driver would otherwise allocate any length that a row announces.
             all.putIfAbsent("driver.maxResultBuffer", "50percent");
             // Debezium's 10240 rows exceed that limit already if each has some tens of kilobytes.

@@ -72,6 +72,15 @@ public interface SourceTask extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Returns the reasons why the task's topics may differ from the external system, each with its
+     * remedy. Called before each {@link #start} and after each {@link #poll}. For as long as a
+     * reason is returned, the broker shows it in the status and raises an alarm for it.
+     */
+    default List<String> warnings() {
+        return List.of();
+    }
+
     /** Disconnects from the external system. {@link #start} may be called again afterwards. */
     void stop();
 

@@ -35,6 +35,8 @@ final class PublicHealth {
             case "directory-offline" -> summary("a log directory is out of service");
             case "data-damaged" -> summary("stored data is damaged");
             case "old-transaction" -> summary("a transaction has been open for a long time");
+            case "source-incomplete" ->
+                    summary("the topics of a connector may differ from its source");
             case "no-leader" -> summary("no node of the cluster is active");
             case "member-down" -> summary("a node of the cluster is down");
             case "replica-behind" -> summary("a node of the cluster has not caught up");

@@ -84,6 +84,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -129,6 +130,7 @@ final class ActiveServices {
     private volatile @Nullable ConsoleAccess console;
     private volatile @Nullable NodeBroker broker;
     private volatile @Nullable AdminRouter administration;
+    private volatile Supplier<List<String>> sourceWarnings = List::of;
 
     /**
      * Names the cluster if it is new, and creates the security services.
@@ -279,6 +281,7 @@ final class ActiveServices {
                         BrokerHeldMessages::close);
         DeliveryServices services = logged.with(held);
         ConnectorRuntime connectors = openConnectors(services.order(), positions, transactions);
+        sourceWarnings = connectors::sourceWarnings;
         var queues =
                 closings.add(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
         memory.reserveForRecovery(queues::recoveryBytes);
@@ -376,6 +379,11 @@ final class ActiveServices {
                 .topics(topics, protocols)
                 .statistics(admin)
                 .sys(sessions.sys(), options.config().monitoring(), BrokerLifecycle.version());
+    }
+
+    /** See {@link ConnectorRuntime#sourceWarnings}. */
+    List<String> sourceWarnings() {
+        return sourceWarnings.get();
     }
 
     private ConnectorRuntime openConnectors(

@@ -39,6 +39,7 @@ final class Alarms implements AutoCloseable {
     private final RunningProtocols protocols;
     private final BrokerMemory memory;
     private final Supplier<List<Alarm>> ofCluster;
+    private final Supplier<List<String>> sourceWarnings;
     private final Function<TopicId, String> topicNames;
     private final Clock clock;
     private final Duration oldTransaction;
@@ -56,6 +57,7 @@ final class Alarms implements AutoCloseable {
         MEMORY_PRESSURE,
         PLUGIN_FAILED,
         OLD_TRANSACTION,
+        SOURCE_INCOMPLETE,
         NO_LEADER,
         MEMBER_DOWN,
         REPLICA_BEHIND,
@@ -77,7 +79,9 @@ final class Alarms implements AutoCloseable {
             BrokerMemory memory,
             Function<TopicId, String> topicNames,
             Duration oldTransaction,
-            Supplier<List<Alarm>> ofCluster) {
+            Supplier<List<Alarm>> ofCluster,
+            Supplier<List<String>> sourceWarnings) {
+        this.sourceWarnings = sourceWarnings;
         this.ofCluster = ofCluster;
         this.logs = logs;
         this.plugins = plugins;
@@ -126,6 +130,7 @@ final class Alarms implements AutoCloseable {
                     case MEMORY_PRESSURE -> memoryPressure.stream();
                     case PLUGIN_FAILED -> failedPlugins();
                     case OLD_TRANSACTION -> oldTransactions.stream();
+                    case SOURCE_INCOMPLETE -> sourceWarnings.get().stream();
                     case NO_LEADER, MEMBER_DOWN, REPLICA_BEHIND, CLOCK_SKEW ->
                             ofCluster.get().stream()
                                     .filter(it -> it.name().equals(kind.label()))

@@ -548,6 +548,11 @@ final class BrokerLifecycle implements AutoCloseable {
                 cluster == null ? null : cluster.replicator().replicas());
     }
 
+    private List<String> sourceWarnings() {
+        ActiveServices services = active;
+        return services == null ? List.of() : services.sourceWarnings();
+    }
+
     private Alarms openAlarms() {
         Duration oldTransaction =
                 Duration.ofSeconds(options.config().monitoring().oldTransactionSeconds());
@@ -560,7 +565,8 @@ final class BrokerLifecycle implements AutoCloseable {
                         memory,
                         this::topicName,
                         oldTransaction,
-                        cluster == null ? List::of : cluster::alarms);
+                        cluster == null ? List::of : cluster::alarms,
+                        this::sourceWarnings);
         readiness.alarms(closings.add(alarms, Alarms::close)::active);
         return alarms;
     }

@@ -535,6 +535,11 @@ public final class ConnectorRuntime implements AutoCloseable {
                 : ConnectorStatus.idle(State.RETRYING, ""); // Its tasks are about to start.
     }
 
+    /** Returns why the topics of sources may differ from their external systems. Never blocks. */
+    public List<String> sourceWarnings() {
+        return running.warnings();
+    }
+
     /** Returns all definitions, sorted by name. */
     public List<ConnectorDefinition> all() {
         List<ConnectorDefinition> all = new ArrayList<>();

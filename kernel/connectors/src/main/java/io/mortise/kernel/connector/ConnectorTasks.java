@@ -85,6 +85,10 @@ final class ConnectorTasks {
         return runners.stream().map(TaskRunner::status).toList();
     }
 
+    List<String> warnings() {
+        return runners.stream().flatMap(runner -> runner.thread().warnings().stream()).toList();
+    }
+
     private boolean awaitEnd(List<TaskRunner> stopped) {
         try {
             if (awaitEnd(stopped, STOP_TIMEOUT_NANOS)) {

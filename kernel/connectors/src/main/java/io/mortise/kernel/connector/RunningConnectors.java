@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -215,6 +216,19 @@ final class RunningConnectors implements AutoCloseable {
     /** Returns the names of the connectors that have tasks or an error. */
     List<String> names() {
         return List.copyOf(slots.keySet());
+    }
+
+    /** Returns the warnings of all sources, each with the name of its connector. */
+    List<String> warnings() {
+        List<String> all = new ArrayList<>();
+        slots.forEach(
+                (name, slot) -> {
+                    ConnectorTasks tasks = slot.tasks;
+                    if (tasks != null) {
+                        tasks.warnings().forEach(it -> all.add("connector '" + name + "': " + it));
+                    }
+                });
+        return all;
     }
 
     /** Returns the number of failed connectors. */

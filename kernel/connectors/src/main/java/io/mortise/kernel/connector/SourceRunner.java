@@ -11,6 +11,8 @@ import java.util.List;
 
 /** Runs one task of a source. */
 final class SourceRunner implements TaskRunner {
+    private static final int WARNINGS_SHOWN = 5;
+
     private final TaskGroup group;
     private final int index;
     private final SourceConnector connector;
@@ -55,10 +57,25 @@ final class SourceRunner implements TaskRunner {
                 index,
                 thread.state(),
                 thread.attempts(),
-                thread.lastError(),
+                errorOrWarnings(),
                 counts.written(),
                 counts.rejected(),
                 rejected.newest(),
                 List.of());
+    }
+
+    private String errorOrWarnings() {
+        String error = thread.lastError();
+        if (!error.isEmpty()) {
+            return error;
+        }
+        List<String> warnings = thread.warnings();
+        int more = warnings.size() - WARNINGS_SHOWN;
+        return more <= 0
+                ? String.join(". ", warnings)
+                : String.join(". ", warnings.subList(0, WARNINGS_SHOWN))
+                        + ". 'mortise status' shows "
+                        + more
+                        + " more";
     }
 }

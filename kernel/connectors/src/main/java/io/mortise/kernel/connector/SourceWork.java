@@ -81,6 +81,7 @@ final class SourceWork implements TaskThread.Work {
 
     @Override
     public void run() throws Exception {
+        thread.warn(thread.call(task::warnings));
         thread.call(
                 () -> {
                     task.start(group.kept(context.epoch()));
@@ -90,6 +91,7 @@ final class SourceWork implements TaskThread.Work {
         while (!thread.stopping()) {
             long before = context.plugin().clock().nanoTime();
             List<SourceRecord> records = thread.call(task::poll);
+            thread.warn(thread.call(task::warnings));
             rejectSkipped();
             if (!records.isEmpty()) {
                 carry(records);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -52,6 +53,7 @@ final class TaskThread {
     private volatile int attempts;
     private volatile String lastError = "";
     private volatile String lacking = "";
+    private volatile List<String> warnings = List.of();
 
     /** The number of consecutive failures. */
     private int failures;
@@ -193,6 +195,16 @@ final class TaskThread {
      */
     void lacks(String what) {
         lacking = what;
+    }
+
+    /** Replaces the warnings of a source's task. */
+    void warn(List<String> current) {
+        warnings = List.copyOf(current);
+    }
+
+    /** Returns the warnings of a source's task, without secrets. */
+    List<String> warnings() {
+        return warnings.stream().map(it -> readable(redaction.apply(it))).toList();
     }
 
     /** Resets the error and retry state after a successful exchange with the external system. */

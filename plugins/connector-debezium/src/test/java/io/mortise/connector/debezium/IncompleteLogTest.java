@@ -91,7 +91,7 @@ class IncompleteLogTest {
         postgres("INSERT INTO again VALUES (2)");
         pipelines.broker.read(topic, 2);
         postgres("DROP TABLE again", "CREATE TABLE again (id int PRIMARY KEY)");
-        assertReported("again", 1, "[public.again]", "mortise_again");
+        assertReported("again", 2, "[public.again]", "mortise_again", "it was replaced");
     }
 
     @Test

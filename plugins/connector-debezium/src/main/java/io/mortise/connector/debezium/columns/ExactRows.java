@@ -22,6 +22,7 @@ import io.debezium.relational.RelationalDatabaseSchema;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import io.mortise.connector.debezium.client.Database;
+import io.mortise.connector.debezium.client.TableDefinitions;
 
 import java.io.Serializable;
 import java.nio.charset.Charset;
@@ -29,7 +30,9 @@ import java.sql.Types;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -42,7 +45,7 @@ import java.util.regex.Pattern;
  * cannot do this, because it sees neither a column's labels nor the original bytes. Runs on the
  * thread of the log's client, ahead of Debezium's listener.
  */
-public final class ExactRows implements BinaryLogClient.EventListener {
+public final class ExactRows implements BinaryLogClient.EventListener, TableDefinitions {
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
     private static final char REPLACEMENT = '\uFFFD';
     private static final Set<Integer> TEXT =
@@ -108,6 +111,21 @@ public final class ExactRows implements BinaryLogClient.EventListener {
             case XidEventData _, QueryEventData _ -> tables.clear();
             case null, default -> {}
         }
+    }
+
+    @Override
+    public List<Definition> columns(String database, String name) {
+        Table table = schema.tableFor(new TableId(database, null, name));
+        return table == null ? List.of() : table.columns().stream().map(ExactRows::define).toList();
+    }
+
+    private static Definition define(Column column) {
+        String type = column.typeName().toLowerCase(Locale.ROOT).replaceFirst(" .*", "");
+        return new Definition(
+                column.name(),
+                type,
+                type.contains("time") ? Math.max(0, column.length()) : column.scale().orElse(0),
+                Objects.toString(column.charsetName(), "").toLowerCase(Locale.ROOT));
     }
 
     private void decode(long tableNumber, Serializable[] row) {

@@ -38,6 +38,9 @@ public final class SourceSettings {
     /** The operations that are left out. If it is not set, a TRUNCATE is reported as rejected. */
     public static final String SKIPPED = "skipped.operations";
 
+    /** The number of the last warning that the operator has dealt with. */
+    public static final String CLEARED = "warnings.cleared";
+
     private static final String UNCONVERTIBLE = "event.converting.failure.handling.mode";
     private static final String PREFIX = "topic.prefix";
     private static final String MYSQL_TLS = "database.ssl.mode";
@@ -157,6 +160,9 @@ public final class SourceSettings {
                                             + " write null with (warn) or without (skip) a warning")
                             .oneOf("fail", "warn", "skip")
                             .orElse("fail")
+                            .in("Advanced"));
+            settings.add(
+                    Setting.integer(CLEARED, "clears the warnings in the status up to this number")
                             .in("Advanced"));
             settings.add(
                     Setting.text("driver.*", "properties of the JDBC driver").in("Connection"));

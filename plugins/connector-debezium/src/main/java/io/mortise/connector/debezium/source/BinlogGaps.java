@@ -52,6 +52,7 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
     private static final int MAX_NAMED = 10;
 
     private final TableFilter captured;
+    private final BinlogDdl ddl;
 
     /** The captured tables of the statement whose row events are being read. */
     private final List<TableId> tables = new ArrayList<>();
@@ -67,6 +68,11 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
                                 TableId::toString,
                                 true)
                         .dataCollectionFilter();
+        ddl = new BinlogDdl(settings, captured);
+    }
+
+    BinlogDdl ddl() {
+        return ddl;
     }
 
     /**
@@ -111,6 +117,7 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
                 var table = new TableId(map.getDatabase(), null, map.getTable());
                 if (captured.isIncluded(table)) {
                     tables.add(table);
+                    ddl.onRows(table);
                 }
             }
             case TransactionPayloadEventData compressed ->
@@ -118,6 +125,7 @@ final class BinlogGaps implements BinaryLogClient.EventListener {
             case QueryEventData query -> {
                 tables.clear();
                 checkStatement(query);
+                ddl.onStatement(event.getHeader(), query);
             }
             case null, default -> checkRows(type);
         }

@@ -5,6 +5,7 @@ package io.mortise.connector.debezium.source;
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.BinaryLogClient.EventListener;
 
+import io.mortise.connector.debezium.client.TableDefinitions;
 import io.mortise.connector.debezium.columns.ExactRows;
 
 import org.apache.kafka.connect.errors.RetriableException;
@@ -12,6 +13,7 @@ import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -44,6 +46,7 @@ final class BinlogListeners {
                                 client,
                                 settings,
                                 (Consumer<String>) gaps::report);
+        gaps.ddl().use((TableDefinitions) rows);
         client.registerEventListener(gaps);
         client.registerEventListener(rows);
         if (client.getEventListeners().stream()
@@ -57,12 +60,17 @@ final class BinlogListeners {
         }
     }
 
-    /** Lets {@code gaps} read the catalog, through a new connection with the task's settings. */
-    static void checkCatalog(SourceTask task, BinlogGaps gaps) throws Exception {
+    /** A check that reads the server's catalog. */
+    interface CatalogCheck {
+        void run(Connection database) throws SQLException;
+    }
+
+    /** Runs a check on a new connection with the task's settings. */
+    static void checkCatalog(SourceTask task, CatalogCheck check) throws Exception {
         Object connections =
                 Objects.requireNonNull(Fields.read(factory(task), "connectionFactory"));
         try (var database = (AutoCloseable) call(connections, "newConnection")) {
-            gaps.checkForeignKeys((Connection) call(database, "connection"));
+            check.run((Connection) call(database, "connection"));
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.debezium.source;
 
+import io.debezium.DebeziumException;
 import io.debezium.relational.ValueConverterProvider;
 import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.debezium.client.Drivers;
@@ -13,6 +14,8 @@ import io.mortise.connector.debezium.mapping.OffsetText;
 import io.mortise.connector.debezium.mapping.PostgresPositions;
 import io.mortise.connector.debezium.mapping.RecordMapping;
 import io.mortise.connector.debezium.mapping.SourceSettings;
+import io.mortise.connector.debezium.source.Warnings.Warning;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SourcePosition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.SourceTask;
@@ -34,10 +37,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Runs a Debezium task, which reads on its own threads into a bounded queue. */
 final class DebeziumTask implements SourceTask {
     private static final Logger LOG = LoggerFactory.getLogger(DebeziumTask.class);
+    private static final long DDL_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Database database;
     private final Drivers drivers;
@@ -51,7 +57,10 @@ final class DebeziumTask implements SourceTask {
     private @Nullable PostgresPositions postgres;
 
     private @Nullable PostgresGaps postgresGaps;
+    private @Nullable PostgresDdl postgresDdl;
     private @Nullable BinlogGaps binlogGaps;
+    private @Nullable Warnings warnings;
+    private long nextDdlCheckNanos;
     private @Nullable InexactColumns inexactColumns;
     private @Nullable ValueConverters valueConverters;
     private final List<Skipped> skipped = new ArrayList<>();
@@ -92,6 +101,7 @@ final class DebeziumTask implements SourceTask {
             journal = Journals.lend(context.journal("schema-history"));
             settings.put(JournalSchemaHistory.JOURNAL, journal);
         }
+        nextDdlCheckNanos = context.plugin().clock().nanoTime();
         inexactColumns = new InexactColumns(database, settings, this::report);
         withLoader(
                 () -> {
@@ -99,6 +109,9 @@ final class DebeziumTask implements SourceTask {
                         Publications.prepare(settings, this::report);
                         postgresGaps =
                                 new PostgresGaps(settings, context.plugin().clock(), this::report);
+                        postgresDdl = new PostgresDdl(settings, context.journal("catalog"));
+                        // Without a position, nothing was published before the current catalog.
+                        checkDefinitions(positions.isEmpty() ? _ -> {} : this::warn);
                     }
                     var made =
                             Drivers.connector(database, loader)
@@ -149,7 +162,7 @@ final class DebeziumTask implements SourceTask {
     /** A failed check does not end a task that works, for example at the limit of connections. */
     private void checkCatalog(org.apache.kafka.connect.source.SourceTask started, BinlogGaps gaps) {
         try {
-            BinlogListeners.checkCatalog(started, gaps);
+            BinlogListeners.checkCatalog(started, gaps::checkForeignKeys);
         } catch (Exception failure) {
             LOG.warn(
                     "Connector {} cannot check the foreign keys of its tables: {}",
@@ -173,6 +186,52 @@ final class DebeziumTask implements SourceTask {
         skipped.add(new Skipped(notice, false, reason));
     }
 
+    /** Reports a loss, and keeps it in the status until the operator clears it. */
+    private void warn(Warning warning) {
+        if (storedWarnings().add(warning)) {
+            report(warning.text());
+        }
+    }
+
+    @Override
+    public List<String> warnings() {
+        return storedWarnings().messages();
+    }
+
+    private Warnings storedWarnings() {
+        if (warnings == null) {
+            long cleared =
+                    context.settings().has(SourceSettings.CLEARED)
+                            ? context.settings().integer(SourceSettings.CLEARED)
+                            : 0;
+            warnings = new Warnings(context.journal("warnings"), cleared);
+        }
+        return warnings;
+    }
+
+    /** A failed check does not end a stream that works, and is repeated later. */
+    private void checkDefinitions(Consumer<Warning> report) throws Exception {
+        long now = context.plugin().clock().nanoTime();
+        if (now - nextDdlCheckNanos < 0) {
+            return;
+        }
+        try {
+            if (postgresDdl != null) {
+                nextDdlCheckNanos = now + DDL_CHECK_NANOS;
+                postgresDdl.check(report);
+            } else if (binlogGaps != null && binlogGaps.ddl().hasUncheckedTables()) {
+                BinlogListeners.checkCatalog(
+                        Objects.requireNonNull(task), binlogGaps.ddl()::checkCharsets);
+            }
+        } catch (SQLException | ReflectiveOperationException | DebeziumException failure) {
+            nextDdlCheckNanos = now + DDL_CHECK_NANOS;
+            LOG.warn(
+                    "Connector {} cannot check the definitions of its tables: {}",
+                    context.connector(),
+                    Failures.explain(failure).getMessage());
+        }
+    }
+
     @Override
     public List<SourceRecord> poll() throws Exception {
         List<org.apache.kafka.connect.source.SourceRecord> found =
@@ -180,6 +239,7 @@ final class DebeziumTask implements SourceTask {
                         () -> {
                             checkPublication();
                             var polled = task.poll();
+                            checkDefinitions(this::warn);
                             if (polled == null || polled.isEmpty()) {
                                 check.checkIfQuiet();
                             } else {
@@ -189,6 +249,7 @@ final class DebeziumTask implements SourceTask {
                         });
         if (binlogGaps != null) {
             binlogGaps.drain().forEach(this::report);
+            binlogGaps.ddl().drain(this::warn);
         }
         List<SourceRecord> records = new ArrayList<>();
         for (var record : postgres == null ? changes.after(found) : found) {
@@ -298,8 +359,8 @@ final class DebeziumTask implements SourceTask {
         thread.setContextClassLoader(loader);
         try {
             return call.call();
-        } catch (InterruptedException stopped) {
-            throw stopped;
+        } catch (InterruptedException | RefusedException ofBroker) {
+            throw ofBroker;
         } catch (Exception failure) {
             throw Failures.explain(failure);
         } finally {

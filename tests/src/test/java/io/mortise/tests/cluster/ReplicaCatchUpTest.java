@@ -48,12 +48,11 @@ class ReplicaCatchUpTest {
     private EmbeddedCluster cluster;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
+    void configure(@TempDir Path folder) throws Exception {
         cluster =
                 new EmbeddedCluster(folder, CONFIG)
                         .with("maxRaftLogBytes: 16MB")
-                        .with("copyBytesPerSecond: 5MB")
-                        .start();
+                        .with("copyBytesPerSecond: 5MB");
     }
 
     @AfterEach
@@ -63,6 +62,7 @@ class ReplicaCatchUpTest {
 
     @Test
     void aReturnedNodeLeadsWithEverythingThatChangedMeanwhile() throws Exception {
+        cluster.withKey().start();
         cluster.createTopic(
                 "table",
                 Map.of(
@@ -112,6 +112,7 @@ class ReplicaCatchUpTest {
 
     @Test
     void aCopySurvivesARestartAndTheLossOfItsSource() throws Exception {
+        cluster.start();
         int away = stopAPassiveNode();
         outlastTheRaftLog();
         cluster.start(away);

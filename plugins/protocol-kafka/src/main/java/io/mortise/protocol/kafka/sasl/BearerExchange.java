@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.sasl;
 
+import io.mortise.connections.sasl.SaslClient;
+import io.mortise.connections.sasl.SaslExchange;
+import io.mortise.connections.sasl.SaslText;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
 

@@ -3,9 +3,9 @@
 
 package io.mortise.protocol.kafka.session;
 
+import io.mortise.connections.sasl.SaslClient;
+import io.mortise.connections.sasl.SaslExchange;
 import io.mortise.protocol.kafka.codec.MalformedRequestException;
-import io.mortise.protocol.kafka.sasl.SaslClient;
-import io.mortise.protocol.kafka.sasl.SaslExchange;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
@@ -139,7 +139,8 @@ public final class Identity {
     /** Starts a SASL exchange. Returns false if the mechanism is not offered. */
     public boolean chooseMechanism(
             KafkaConnection connection, String mechanism, boolean rawTokensFollow) {
-        var client = new SaslClient(security, remote, gone(connection), connection.loop());
+        var client =
+                new SaslClient(security, "kafka", "", remote, gone(connection), connection.loop());
         exchange = logins.mechanisms().begin(mechanism, client);
         rawToken = exchange != null && rawTokensFollow;
         return exchange != null;

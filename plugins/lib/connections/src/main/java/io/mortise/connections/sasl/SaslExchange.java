@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.protocol.kafka.sasl;
+package io.mortise.connections.sasl;
 
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.protocol.kafka.sasl;
+package io.mortise.connections.sasl;
 
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Credentials;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * The SCRAM mechanism (RFC 5802, section 7) without channel binding, as in Kafka. The client sends
  * two messages.
  */
-final class ScramExchange implements SaslExchange {
+public final class ScramExchange implements SaslExchange {
     private static final int NONCE_BYTES = 24;
     private static final Pattern FIRST =
             Pattern.compile(
@@ -54,7 +54,12 @@ final class ScramExchange implements SaslExchange {
     private final RandomGenerator random;
     private @Nullable Begun begun;
 
-    ScramExchange(SaslClient client, ScramMechanism mechanism, RandomGenerator random) {
+    /**
+     * Creates an exchange.
+     *
+     * @param random generates nonces, so it must be cryptographically secure
+     */
+    public ScramExchange(SaslClient client, ScramMechanism mechanism, RandomGenerator random) {
         this.client = client;
         this.mechanism = mechanism;
         this.random = random;

@@ -9,6 +9,7 @@ import io.mortise.protocol.mqtt.codec.Will;
 import io.mortise.protocol.mqtt.mapping.InboundMapping;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.protocol.mqtt.session.EnhancedAuthentication;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Broker;
@@ -34,11 +35,13 @@ final class ConnectHandler {
     private final Broker broker;
     private final MqttSettings settings;
     private final RandomGenerator random;
+    private final AuthHandler auth;
 
-    ConnectHandler(Broker broker, MqttSettings settings, RandomGenerator random) {
+    ConnectHandler(Broker broker, MqttSettings settings, RandomGenerator random, AuthHandler auth) {
         this.broker = broker;
         this.settings = settings;
         this.random = random;
+        this.auth = auth;
     }
 
     void onConnect(ClientConnection connection, Connect packet, MqttChannelHandler receiver) {
@@ -56,6 +59,15 @@ final class ConnectHandler {
         String clientId = packet.clientId().isEmpty() ? assignedClientId() : packet.clientId();
         long expiry = ConnectRules.sessionExpirySeconds(packet, settings);
         connection.connecting(packet, clientId, expiry);
+        EnhancedAuthentication enhanced = connection.authentication();
+        if (enhanced != null) {
+            auth.begin(
+                    connection,
+                    enhanced,
+                    packet.properties(),
+                    (admission, data) -> open(connection, packet, receiver, admission, data));
+            return;
+        }
         InetSocketAddress remote = connection.connection().remote();
         Credentials credentials =
                 new Credentials(packet.userName(), packet.password(), clientId, "mqtt", remote);
@@ -79,8 +91,17 @@ final class ConnectHandler {
         }
         if (admission == null) {
             refuse(connection, refusal);
-            return;
+        } else {
+            open(connection, packet, receiver, admission, null);
         }
+    }
+
+    private void open(
+            ClientConnection connection,
+            Connect packet,
+            MqttChannelHandler receiver,
+            Admission admission,
+            byte @Nullable [] authenticationData) {
         connection.authenticated(admission);
         Will will = packet.will();
         SessionRequest request =
@@ -98,13 +119,20 @@ final class ConnectHandler {
                         request,
                         receiver,
                         (session, failure) ->
-                                opened(connection, packet, receiver, session, failure));
+                                opened(
+                                        connection,
+                                        packet,
+                                        receiver,
+                                        authenticationData,
+                                        session,
+                                        failure));
     }
 
     private void opened(
             ClientConnection connection,
             Connect packet,
             MqttChannelHandler receiver,
+            byte @Nullable [] authenticationData,
             @Nullable Session session,
             @Nullable Refusal refusal) {
         if (connection.state() == ClientConnection.State.CLOSED) {
@@ -114,19 +142,24 @@ final class ConnectHandler {
         } else if (session == null) {
             refuse(connection, refusal);
         } else {
-            accept(connection, packet, session);
+            accept(connection, packet, authenticationData, session);
             receiver.connected();
         }
     }
 
-    private void accept(ClientConnection connection, Connect packet, Session session) {
+    private void accept(
+            ClientConnection connection,
+            Connect packet,
+            byte @Nullable [] authenticationData,
+            Session session) {
         connection.connected(session, ConnectRules.keepAliveSeconds(packet, settings));
         connection.allowOutboundAliases(ConnectRules.outboundAliases(packet, settings));
         connection.send(
                 new ConnAck(
                         session.present(),
                         ReasonCode.SUCCESS,
-                        ConnectRules.answer(packet, connection.clientId(), settings)));
+                        ConnectRules.answer(
+                                packet, connection.clientId(), authenticationData, settings)));
         LOG.debug("{} connected, session present {}", connection, session.present());
         session.start();
     }

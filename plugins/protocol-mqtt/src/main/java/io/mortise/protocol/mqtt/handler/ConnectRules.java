@@ -25,12 +25,8 @@ final class ConnectRules {
      * Returns the reason to refuse a CONNECT before authentication, or null if it is acceptable.
      */
     static @Nullable Fault fault(Connect packet) {
-        if (packet.properties().has(Property.AUTHENTICATION_METHOD)) {
-            return new Fault(
-                    ReasonCode.BAD_AUTHENTICATION_METHOD,
-                    "enhanced authentication is not supported"); // 4.12
-        }
-        if (packet.properties().has(Property.AUTHENTICATION_DATA)) {
+        if (packet.properties().has(Property.AUTHENTICATION_DATA)
+                && !packet.properties().has(Property.AUTHENTICATION_METHOD)) {
             return new Fault(
                     ReasonCode.PROTOCOL_ERROR,
                     "authentication data without a method"); // 3.1.2.11.10
@@ -76,8 +72,15 @@ final class ConnectRules {
     /**
      * Returns the properties of a successful CONNACK. Omitted ones have the specification's
      * defaults.
+     *
+     * @param authenticationData the last message of an enhanced authentication, or null if there
+     *     was none
      */
-    static Properties answer(Connect packet, String clientId, MqttSettings settings) {
+    static Properties answer(
+            Connect packet,
+            String clientId,
+            byte @Nullable [] authenticationData,
+            MqttSettings settings) {
         if (!packet.version().isV5()) {
             return Properties.EMPTY;
         }
@@ -100,6 +103,11 @@ final class ConnectRules {
             answer.number(Property.TOPIC_ALIAS_MAXIMUM, settings.maxInboundTopicAliases());
         }
         answer.number(Property.MAXIMUM_PACKET_SIZE, settings.maxPacketBytes());
+        String method = packet.properties().text(Property.AUTHENTICATION_METHOD);
+        if (method != null && authenticationData != null) { // [MQTT-4.12.0-5]
+            answer.text(Property.AUTHENTICATION_METHOD, method);
+            answer.binary(Property.AUTHENTICATION_DATA, authenticationData);
+        }
         String information = responseInformation(packet, clientId, settings);
         if (information != null && fits(information, answer, packet)) {
             answer.text(Property.RESPONSE_INFORMATION, information);

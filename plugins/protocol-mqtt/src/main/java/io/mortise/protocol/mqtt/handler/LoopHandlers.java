@@ -15,6 +15,7 @@ public final class LoopHandlers implements ServedLoops.Member {
     final ConnectionLoop loop;
     final MqttSettings settings;
     final MemoryBudget memory;
+    final AuthHandler auth;
     final ConnectHandler connect;
     final PublishHandler publish;
     final DeliveryHandler delivery;
@@ -27,7 +28,8 @@ public final class LoopHandlers implements ServedLoops.Member {
         this.loop = loop;
         this.settings = settings;
         this.memory = broker.memory();
-        this.connect = new ConnectHandler(broker, settings, random);
+        this.auth = new AuthHandler(broker.security(), random);
+        this.connect = new ConnectHandler(broker, settings, random, auth);
         this.publish = new PublishHandler(settings, broker.tracing());
         this.delivery = new DeliveryHandler(loop.counters(), broker.tracing());
         this.disconnect = new DisconnectHandler(settings);

@@ -27,6 +27,7 @@ import io.mortise.protocol.mqtt.session.ClientConnection.State;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
+import io.mortise.spi.broker.Session;
 import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
 import io.netty.buffer.ByteBuf;
@@ -144,7 +145,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     @Override
     public boolean accepts() {
         State state = connection.state();
-        return state == State.CONNECTED || state == State.NEW;
+        return state == State.CONNECTED || state == State.NEW || state == State.AUTHENTICATING;
     }
 
     @Override
@@ -158,7 +159,10 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             return;
         }
         Decoded decoded = handlers.loop.decoder().decode(in, length, connection.version());
-        if (decoded instanceof Publish publish) { // Most frequent first; a type switch is slower.
+        if (connection.state() == State.AUTHENTICATING) {
+            duringAuthentication(decoded);
+        } else if (decoded
+                instanceof Publish publish) { // Most frequent first; a type switch is slower.
             handlers.publish.onPublish(connection, publish);
         } else if (decoded instanceof Acknowledgement ack) {
             acknowledgement(ack);
@@ -190,7 +194,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean isLoggedIn() {
-        return connection.state() != State.NEW;
+        return connection.principal() != null;
     }
 
     @Override
@@ -232,10 +236,29 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             case Unsubscribe unsubscribe ->
                     handlers.unsubscribe.onUnsubscribe(connection, unsubscribe);
             case Disconnect disconnect -> handlers.disconnect.onDisconnect(connection, disconnect);
-            case Auth auth -> unexpected("AUTH without an authentication method"); // 4.12
+            case Auth auth -> handlers.auth.onAuth(connection, auth);
             case ConnAck ack -> unexpected("CONNACK from a client");
             case SubAck ack -> unexpected("SUBACK from a client");
             case UnsubAck ack -> unexpected("UNSUBACK from a client");
+        }
+    }
+
+    /**
+     * Until its CONNACK, a client that is authenticating may send only AUTH or DISCONNECT
+     * [MQTT-3.1.2-30].
+     */
+    private void duringAuthentication(Decoded decoded) {
+        if (decoded instanceof Auth auth) {
+            handlers.auth.onAuth(connection, auth);
+        } else if (decoded instanceof Disconnect) {
+            connection.shut(Session.End.NORMAL, "the client sent DISCONNECT during authentication");
+        } else {
+            handlers.loop.counters().malformed().add(1);
+            if (decoded instanceof Malformed malformed) {
+                connection.reject(ReasonCode.MALFORMED_PACKET, malformed.text());
+            } else {
+                connection.reject(ReasonCode.PROTOCOL_ERROR, "expected AUTH");
+            }
         }
     }
 

@@ -51,6 +51,7 @@ public final class ClientConnection extends OpenConnection {
     private int maxPacketBytes = Integer.MAX_VALUE;
     private boolean problemInformation = true;
     private boolean bridge;
+    private @Nullable EnhancedAuthentication authentication;
     private @Nullable InboundAliases inboundAliases;
     private @Nullable OutboundAliases outboundAliases;
     private int unanswered;
@@ -69,6 +70,8 @@ public final class ClientConnection extends OpenConnection {
         NEW,
         /** The CONNECT is being processed. */
         CONNECTING,
+        /** The CONNECT waits for the client's next AUTH. */
+        AUTHENTICATING,
         CONNECTED,
         /** The connection has ended; further input is discarded. */
         CLOSED
@@ -162,9 +165,34 @@ public final class ClientConnection extends OpenConnection {
             details.put(
                     "session expiry",
                     sessionExpirySeconds == 0xFFFF_FFFFL ? "never" : sessionExpirySeconds + " s");
+            if (authentication != null) {
+                details.put("authentication method", authentication.method());
+            }
             details.put("session resumed", session().present() ? "yes" : "no");
         }
         return details;
+    }
+
+    /** Returns the state of enhanced authentication, or null if the CONNECT named no method. */
+    public @Nullable EnhancedAuthentication authentication() {
+        return authentication;
+    }
+
+    /** Returns the authenticated principal, or null if there is none yet. */
+    public @Nullable Principal principal() {
+        return principal;
+    }
+
+    /** Resumes reading before the CONNACK, so that the client can answer a challenge. */
+    public void awaitAuth() {
+        state = State.AUTHENTICATING;
+        unpause(CONNECTING);
+    }
+
+    /** Pauses reading again when the awaited AUTH has arrived. */
+    public void continueConnecting() {
+        state = State.CONNECTING;
+        pause(CONNECTING);
     }
 
     /** Records the result of a successful authentication. */
@@ -182,10 +210,17 @@ public final class ClientConnection extends OpenConnection {
 
     /** Closes the connection as not authorized, so that the client must authenticate again. */
     private void deny(String text) {
+        reject(ReasonCode.NOT_AUTHORIZED, text);
+    }
+
+    /**
+     * Closes the connection with a CONNACK, or with a DISCONNECT if the CONNACK was already sent.
+     */
+    public void reject(ReasonCode reason, String text) {
         if (isConnected()) {
-            disconnect(ReasonCode.NOT_AUTHORIZED, text);
+            disconnect(reason, text);
         } else {
-            refuse(version, ReasonCode.NOT_AUTHORIZED, text);
+            refuse(version, reason, text);
         }
     }
 
@@ -200,6 +235,8 @@ public final class ClientConnection extends OpenConnection {
         long most = properties.number(Property.MAXIMUM_PACKET_SIZE, Integer.MAX_VALUE);
         maxPacketBytes = (int) Math.min(most, Integer.MAX_VALUE);
         problemInformation = properties.number(Property.REQUEST_PROBLEM_INFORMATION, 1) == 1;
+        String method = properties.text(Property.AUTHENTICATION_METHOD);
+        authentication = method == null ? null : new EnhancedAuthentication(method);
         pause(CONNECTING);
     }
 

@@ -13,6 +13,7 @@ import io.mortise.protocol.mqtt.codec.Connect;
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.Ping;
 import io.mortise.protocol.mqtt.codec.Properties;
+import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.Subscribe;
@@ -20,14 +21,17 @@ import io.mortise.protocol.mqtt.codec.Subscription;
 import io.mortise.protocol.mqtt.codec.Unsubscribe;
 import io.mortise.protocol.mqtt.codec.Will;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
@@ -41,15 +45,38 @@ class MosquittoDifferentialTest {
     /** They do not overlap: brokers may differ in how many copies they send then. */
     private static final List<String> FILTERS = List.of("a/%d/#", "b/%d/+/x", "b/%d/1/y", "c/%d/#");
 
-    @Test
-    void subscribersGetWhatMosquittoGivesThem(@TempDir Path data) throws Exception {
+    /**
+     * The number of Topic Aliases in each direction. There are more topics, so aliases are reused.
+     */
+    private static final int ALIASES = 5;
+
+    /** How the clients of a scenario speak. */
+    enum Dialect {
+        V3_1_1(ProtocolVersion.V3_1_1),
+        V3_1(ProtocolVersion.V3_1),
+        V5_WITH_ALIASES(ProtocolVersion.V5),
+        /** All clients but one identify themselves as bridges. */
+        BRIDGES(ProtocolVersion.V3_1_1);
+
+        private final ProtocolVersion version;
+
+        Dialect(ProtocolVersion version) {
+            this.version = version;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void subscribersGetWhatMosquittoGivesThem(Dialect dialect, @TempDir Path data)
+            throws Exception {
         try (var mosquitto =
                         new MosquittoServer("max_inflight_messages 1000", "set_tcp_nodelay true");
                 var mortise = MqttBroker.start(data)) {
-            for (int seed = 0; seed < SEEDS; seed++) {
-                List<String> expected = new Scenario(mosquitto.port(), seed).run();
+            int seeds = dialect == Dialect.V3_1_1 ? SEEDS : SEEDS / 4;
+            for (int seed = 0; seed < seeds; seed++) {
+                List<String> expected = new Scenario(mosquitto.port(), dialect, seed).run();
                 assertThat(expected).anyMatch(it -> it.contains(" got "));
-                assertThat(new Scenario(mortise.mqttPort(), seed).run())
+                assertThat(new Scenario(mortise.mqttPort(), dialect, seed).run())
                         .as("seed %s", seed)
                         .containsExactlyElementsOf(expected);
             }
@@ -64,17 +91,21 @@ class MosquittoDifferentialTest {
         private final int seed;
         private final Random random;
         private final List<String> results = new ArrayList<>();
-        private final List<Device> devices =
-                List.of(
-                        new Device("clean", true),
-                        new Device("one", false),
-                        new Device("two", false));
+        private final Dialect dialect;
+        private final List<Device> devices;
         private int number;
 
-        Scenario(int port, int seed) {
+        Scenario(int port, Dialect dialect, int seed) {
             this.port = port;
             this.seed = seed;
             this.random = new Random(seed);
+            this.dialect = dialect;
+            boolean bridges = dialect == Dialect.BRIDGES;
+            this.devices =
+                    List.of(
+                            new Device("clean", true, bridges),
+                            new Device("one", false, bridges),
+                            new Device("two", false, false));
         }
 
         List<String> run() throws IOException {
@@ -85,7 +116,7 @@ class MosquittoDifferentialTest {
                     device.connect();
                 }
                 device.sendRequests();
-                String marker = leaves ? device.will : device.publish(markerTopic(), 1, false);
+                String marker = leaves ? device.will : device.mark();
                 if (leaves) {
                     device.drop();
                 }
@@ -106,6 +137,9 @@ class MosquittoDifferentialTest {
         private final class Device {
             final String name;
             final boolean clean;
+            final boolean bridge;
+            final Map<Integer, String> sentAliases = new HashMap<>();
+            final Map<Long, String> receivedAliases = new HashMap<>();
             final List<String> received = new ArrayList<>();
             final List<String> retained = new ArrayList<>();
             final List<Integer> acknowledged = new ArrayList<>();
@@ -115,21 +149,27 @@ class MosquittoDifferentialTest {
             boolean online;
             int unanswered;
 
-            Device(String name, boolean clean) {
+            Device(String name, boolean clean, boolean bridge) {
                 this.name = name;
                 this.clean = clean;
+                this.bridge = bridge;
             }
 
             void connect() throws IOException {
-                client = CodecClient.connect(port);
+                client = CodecClient.connect(dialect.version, port, 8_192, 0);
+                sentAliases.clear();
+                receivedAliases.clear();
                 will = "will" + ++number;
                 client.send(
                         new Connect(
-                                ProtocolVersion.V3_1_1,
+                                dialect.version,
                                 clean,
                                 0,
                                 name + seed,
-                                Properties.EMPTY,
+                                Properties.builder()
+                                        .number(Property.SESSION_EXPIRY_INTERVAL, clean ? 0 : 3_600)
+                                        .number(Property.TOPIC_ALIAS_MAXIMUM, ALIASES)
+                                        .build(),
                                 new Will(
                                         markerTopic(),
                                         1,
@@ -137,16 +177,34 @@ class MosquittoDifferentialTest {
                                         will.getBytes(UTF_8),
                                         Properties.EMPTY),
                                 null,
-                                null));
+                                null,
+                                bridge));
                 results.add(name + " resumed " + ((ConnAck) client.receive()).sessionPresent());
                 online = true;
                 subscribe(markerTopic(), 1);
-                readUntil(publish(markerTopic(), 1, false));
+                readUntil(mark());
+            }
+
+            /**
+             * Publishes a marker after all earlier messages. A bridge would not receive its own.
+             */
+            String mark() throws IOException {
+                if (!bridge) {
+                    return publish(markerTopic(), 1, false);
+                }
+                String marker = publish("unread/" + seed, 1, false);
+                readAnswers();
+                try (CodecClient other = CodecClient.connect(port)) {
+                    other.open("", true);
+                    other.publish(markerTopic(), 1, 1, marker.getBytes(UTF_8));
+                    other.receive();
+                }
+                return marker;
             }
 
             /** Ends the connection without DISCONNECT, with nothing in flight. */
             void drop() throws IOException {
-                readUntil(publish(markerTopic(), 1, false));
+                readUntil(mark());
                 unanswered++;
                 client.send(Ping.REQUEST);
                 readAnswers();
@@ -191,14 +249,21 @@ class MosquittoDifferentialTest {
             String publish(String topic, int qos, boolean retain) throws IOException {
                 int id = ++number;
                 String payload = retain && random.nextInt(4) == 0 ? "" : "m" + id;
+                Properties properties = Properties.EMPTY;
+                boolean known = false;
+                if (dialect == Dialect.V5_WITH_ALIASES) {
+                    int alias = 1 + Math.floorMod(topic.hashCode(), ALIASES);
+                    properties = Properties.builder().number(Property.TOPIC_ALIAS, alias).build();
+                    known = topic.equals(sentAliases.put(alias, topic));
+                }
                 client.send(
                         Publish.of(
-                                topic,
+                                known ? "" : topic,
                                 qos,
                                 false,
                                 retain,
                                 qos == 0 ? 0 : id,
-                                Properties.EMPTY,
+                                properties,
                                 payload.getBytes(UTF_8)));
                 unanswered += Math.min(qos, 1);
                 if (qos == 2) {
@@ -250,13 +315,24 @@ class MosquittoDifferentialTest {
                 }
             }
 
+            private String topicOf(Publish message) {
+                long alias = message.properties().number(Property.TOPIC_ALIAS, 0);
+                assertThat(alias).isLessThanOrEqualTo(ALIASES);
+                if (message.topicLength() == 0) {
+                    return receivedAliases.get(alias);
+                }
+                receivedAliases.put(alias, message.topic());
+                return message.topic();
+            }
+
             private void onMessage(Publish message) throws IOException {
                 String payload = CodecClient.text(message);
-                if (message.topic().equals(markerTopic())) {
+                String topic = topicOf(message);
+                if (topic.equals(markerTopic())) {
                     markers.add(payload);
                 } else {
                     (message.isRetain() ? retained : received)
-                            .add(message.topic() + " " + payload + " QoS " + message.qos());
+                            .add(topic + " " + payload + " QoS " + message.qos());
                 }
                 if (message.qos() > 0) {
                     unanswered += message.qos() - 1;

@@ -173,7 +173,7 @@ class ConnectTest {
     }
 
     @Test
-    void enhancedAuthenticationIsRefused() {
+    void unknownAuthenticationMethodIsRefused() {
         try (TestClient client = new TestClient(V5)) {
             Properties method =
                     Properties.builder().text(Property.AUTHENTICATION_METHOD, "SCRAM").build();

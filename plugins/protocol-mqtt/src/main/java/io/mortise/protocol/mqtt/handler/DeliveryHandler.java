@@ -24,8 +24,10 @@ final class DeliveryHandler {
     private final DeliveryEncoder encoder;
     private final Answers answers = new Answers();
     private final Tracing tracing;
+    private final LargeDeliveries large;
 
-    DeliveryHandler(Counters counters, Tracing tracing) {
+    DeliveryHandler(Counters counters, Tracing tracing, LargeDeliveries large) {
+        this.large = large;
         this.tracing = tracing;
         encoder = new DeliveryEncoder(new OutboundProperties(counters.skippedHeaders()));
     }
@@ -34,6 +36,12 @@ final class DeliveryHandler {
     boolean deliver(ClientConnection connection, Delivery delivery) {
         Outbox outbox = connection.outbox();
         if (!connection.isConnected() || !outbox.isWritable()) {
+            return false;
+        }
+        ByteBuf payload = delivery.payload();
+        int payloadLength = payload.readableBytes();
+        boolean isLarge = payloadLength > LargeDeliveries.SMALL_BYTES;
+        if (isLarge && !large.admit(connection, payloadLength)) {
             return false;
         }
         int length = encoder.measure(delivery, connection.version());
@@ -45,15 +53,18 @@ final class DeliveryHandler {
             discard(connection, delivery);
             return true;
         }
-        ByteBuf payload = delivery.payload();
-        int payloadLength = payload.readableBytes();
+
         if (payloadLength <= Outbox.COPY_BYTES) {
             ByteBuf out = outbox.reserve(length);
             encoder.writeHead(out, delivery);
             out.writeBytes(payload, payload.readerIndex(), payloadLength);
         } else {
             encoder.writeHead(outbox.reserve(length - payloadLength), delivery);
-            outbox.append(payload.retainedSlice());
+            if (isLarge) {
+                large.append(connection, payload);
+            } else {
+                outbox.append(payload.retainedSlice());
+            }
         }
         connection.loop().countDelivery(payloadLength);
         if (tracing.active()) {

@@ -18,6 +18,7 @@ public final class LoopHandlers implements ServedLoops.Member {
     final AuthHandler auth;
     final ConnectHandler connect;
     final PublishHandler publish;
+    final LargeDeliveries large;
     final DeliveryHandler delivery;
     final SubscribeHandler subscribe = new SubscribeHandler();
     final UnsubscribeHandler unsubscribe = new UnsubscribeHandler();
@@ -31,7 +32,8 @@ public final class LoopHandlers implements ServedLoops.Member {
         this.auth = new AuthHandler(broker.security(), random);
         this.connect = new ConnectHandler(broker, settings, random, auth);
         this.publish = new PublishHandler(settings, broker.tracing());
-        this.delivery = new DeliveryHandler(loop.counters(), broker.tracing());
+        this.large = new LargeDeliveries(memory, loop.executor());
+        this.delivery = new DeliveryHandler(loop.counters(), broker.tracing(), large);
         this.disconnect = new DisconnectHandler(settings);
     }
 

@@ -124,6 +124,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
     public void channelInactive(ChannelHandlerContext context) {
         frames.release();
         memory.release();
+        handlers.large.remove(connection);
         connection.closed();
     }
 

@@ -10,6 +10,7 @@ import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
@@ -25,11 +26,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** A broker whose answers a test gives: holds what it is asked until it is told to go on. */
-final class FakeBroker implements Broker, Security, Sessions {
+final class FakeBroker implements Broker, Security, Sessions, MemoryBudget {
     final List<Credentials> credentials = new ArrayList<>();
     final List<SessionRequest> requests = new ArrayList<>();
     final List<FakeSession> sessions = new ArrayList<>();
     final List<Receiver> receivers = new ArrayList<>();
+    long responseRoom = Long.MAX_VALUE;
     boolean present;
     boolean held;
     long lifeMillis = Admission.UNLIMITED;
@@ -140,5 +142,41 @@ final class FakeBroker implements Broker, Security, Sessions {
     @Override
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return this;
+    }
+
+    @Override
+    public @Nullable Refusal admit(String what) {
+        return null;
+    }
+
+    @Override
+    public Reservation reserve(long bytes, Executor loop, Holder holder) {
+        return UNLIMITED.reserve(bytes, loop, holder);
+    }
+
+    @Override
+    public Registration tryReserve(long bytes) {
+        return () -> {};
+    }
+
+    @Override
+    public Registration charge(long bytes) {
+        return () -> {};
+    }
+
+    @Override
+    public long responseRoom() {
+        return responseRoom;
+    }
+
+    @Override
+    public Registration chargeResponse(long bytes) {
+        responseRoom -= bytes;
+        return () -> responseRoom += bytes;
     }
 }

@@ -1,0 +1,145 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.mqtt.handler;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Session;
+import io.mortise.spi.runtime.MemoryBudget;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * Bounds the memory of large payloads that are not sent yet. Each client can hold its own copy of a
+ * retained or stored message, so the limit of one connection is not enough. Such payloads count
+ * against the broker's pool for responses. While that is empty, further ones wait in their
+ * sessions, and clients that do not read are closed. Confined to one event loop.
+ */
+final class LargeDeliveries {
+    /** Payloads up to this size are bounded by the write buffer of their connection alone. */
+    static final int SMALL_BYTES = 1 << 20;
+
+    /** A payload is written in slices of this size, so that the client's progress is visible. */
+    private static final int SLICE_BYTES = 128 * 1024;
+
+    private static final long RETRY_MILLIS = 20;
+    private static final long STALL_SECONDS = 10;
+
+    private final MemoryBudget memory;
+    private final ScheduledExecutorService loop;
+
+    /** The connections that wait for room, oldest first, with the sizes of their payloads. */
+    private final LinkedHashMap<ClientConnection, Integer> waiting = new LinkedHashMap<>();
+
+    private boolean retryScheduled;
+
+    LargeDeliveries(MemoryBudget memory, ScheduledExecutorService loop) {
+        this.memory = memory;
+        this.loop = loop;
+    }
+
+    /**
+     * Returns true if a payload may be written now. Otherwise the session is resumed when there is
+     * room.
+     */
+    boolean admit(ClientConnection connection, int payloadBytes) {
+        if (memory.responseRoom() > 0) {
+            return true;
+        }
+        waiting.put(connection, payloadBytes);
+        retryLater();
+        return false;
+    }
+
+    /** Appends an admitted payload, which is borrowed, and counts it until it is sent. */
+    void append(ClientConnection connection, ByteBuf payload) {
+        for (int at = payload.readerIndex(); at < payload.writerIndex(); at += SLICE_BYTES) {
+            connection
+                    .outbox()
+                    .append(
+                            payload.retainedSlice(
+                                    at, Math.min(SLICE_BYTES, payload.writerIndex() - at)));
+        }
+        Transfer transfer =
+                new Transfer(connection, memory.chargeResponse(payload.readableBytes()));
+        transfer.checkLater();
+        connection.outbox().whenSent(transfer::end);
+    }
+
+    /** Forgets a connection that has closed. */
+    void remove(ClientConnection connection) {
+        waiting.remove(connection);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the task ends with the event loop
+    private void retryLater() {
+        if (!retryScheduled && !waiting.isEmpty()) {
+            retryScheduled = true;
+            loop.schedule(this::retry, RETRY_MILLIS, MILLISECONDS);
+        }
+    }
+
+    /** Resumes only as many sessions as fit, because each reads its message again. */
+    private void retry() {
+        retryScheduled = false;
+        long room = memory.responseRoom();
+        while (room > 0 && !waiting.isEmpty()) {
+            Map.Entry<ClientConnection, Integer> next = waiting.pollFirstEntry();
+            if (next.getKey().isConnected()) {
+                room -= next.getValue();
+                next.getKey().session().resume();
+            }
+        }
+        retryLater();
+    }
+
+    /** One payload on its way to a client. */
+    private final class Transfer {
+        private final ClientConnection connection;
+        private final Channel channel;
+        private final Registration charge;
+        private @Nullable Future<?> check;
+        private long unsentBytes;
+        private int stalledSeconds;
+
+        Transfer(ClientConnection connection, Registration charge) {
+            this.connection = connection;
+            this.channel = connection.connection().channel();
+            this.charge = charge;
+        }
+
+        void checkLater() {
+            unsentBytes = channel.bytesBeforeWritable();
+            check = loop.schedule(this::check, 1, SECONDS);
+        }
+
+        private void check() {
+            stalledSeconds = channel.bytesBeforeWritable() < unsentBytes ? 0 : stalledSeconds + 1;
+            if (stalledSeconds < STALL_SECONDS || memory.responseRoom() > 0) {
+                checkLater();
+                return;
+            }
+            connection.shut(
+                    Session.End.ABNORMAL,
+                    "it does not read a large message, and other deliveries need the memory");
+            channel.close();
+        }
+
+        void end() {
+            if (check != null) {
+                check.cancel(false);
+            }
+            charge.close();
+        }
+    }
+}

@@ -83,7 +83,7 @@ class HostileClientsTest {
     void wrongProtocolVersionGetsItsReturnCode() throws IOException {
         try (RawClient client = RawClient.connect(port)) {
             client.send(
-                    new byte[] {0x10, 14, 0, 6, 'M', 'Q', 'I', 's', 'd', 'p', 3, 2, 0, 60, 0, 0});
+                    new byte[] {0x10, 14, 0, 6, 'M', 'Q', 'I', 's', 'd', 'p', 2, 2, 0, 60, 0, 0});
             assertThat(client.read(4)).containsExactly(0x20, 2, 0, 1);
             assertThat(client.isClosedByPeer()).isTrue();
         }

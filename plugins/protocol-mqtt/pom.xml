@@ -15,7 +15,7 @@
 
     <artifactId>mortise-protocol-mqtt</artifactId>
     <name>Mortise protocol: MQTT</name>
-    <description>MQTT 3.1.1 and 5.0.</description>
+    <description>MQTT 3.1, 3.1.1 and 5.0.</description>
 
     <properties>
         <mortise.architecture.libraries>io.netty io.mortise.connections</mortise.architecture.libraries>

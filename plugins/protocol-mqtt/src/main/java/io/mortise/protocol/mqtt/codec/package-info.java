@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encodes and decodes MQTT 3.1.1 and 5.0 packets.
+ * Encodes and decodes MQTT 3.1, 3.1.1 and 5.0 packets.
  *
  * <p>Malformed input is returned as a value ({@link io.mortise.protocol.mqtt.codec.Malformed}),
  * never thrown as an exception. A decoded PUBLISH refers to the received bytes; a caller that needs

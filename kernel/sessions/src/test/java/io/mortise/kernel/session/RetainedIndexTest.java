@@ -81,4 +81,14 @@ class RetainedIndexTest {
                                     .toList());
         }
     }
+
+    @Test
+    void allIncludesDollarAddressesOfItsTenantOnly() {
+        for (String key : List.of("t/$aws/a", "t/a", "u/$aws/a")) {
+            index.put(RetainedMessage.of(key, PARTITION, 0, 0, 0, Unpooled.EMPTY_BUFFER));
+        }
+        assertThat(index.all(new TenantId("t"), null, 0).messages())
+                .extracting(RetainedMessage::address)
+                .containsExactly("$aws/a", "a");
+    }
 }

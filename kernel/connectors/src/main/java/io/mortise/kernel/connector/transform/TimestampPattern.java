@@ -7,11 +7,14 @@ import java.text.ParsePosition;
 import java.text.SimpleDateFormat;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TimeZone;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,9 +25,10 @@ import java.util.stream.Stream;
  * does, but without the cases in which that class changes a value:
  *
  * <ul>
- *   <li>A date that does not exist, or text that the pattern does not cover, is refused. A fraction
- *       and an offset after the pattern's end are applied.
+ *   <li>A date that does not exist, or text that the pattern does not cover, is refused. A time, a
+ *       fraction and an offset after the pattern's end are applied.
  *   <li>{@code S} is the fraction of a second with up to nine digits, not a number of milliseconds.
+ *       So is the second field of {@code ss.sss}.
  *   <li>{@code Y} without a week is the calendar year, and {@code h} without {@code a} is parsed as
  *       the hour of the day.
  *   <li>The calendar is Gregorian for all dates, as in ISO 8601.
@@ -37,15 +41,21 @@ final class TimestampPattern {
     private static final int NANO_DIGITS = 9;
     private static final int MILLI_DIGITS = 3;
 
+    /** Unlike the root locale, this one knows the full names of months, and zones such as CET. */
+    private static final Locale PARSED_NAMES = Locale.US;
+
     /** Stands for the fraction in formatted text. It is a noncharacter of Unicode. */
     private static final String FRACTION_MARK = "\uFDD0";
 
     private static final Pattern TOKEN = Pattern.compile("'[^']*'|([a-zA-Z])\\1*");
     private static final Pattern TAIL =
-            Pattern.compile("(?:[.,](\\d{1,9}))? *(Z|[+-]\\d\\d(?::?\\d\\d)?)?\\s*");
+            Pattern.compile(
+                    "(?:[T ](?<time>\\d\\d:\\d\\d(?::\\d\\d)?))?(?:[.,](?<fraction>\\d{1,9}))? *"
+                        + "(?:Z|UTC|GMT|[+-]00(?::?00)?|(?<offset>[+-]\\d\\d(?::?\\d\\d)?))?\\s*");
 
     private final String pattern;
     private final String letters;
+    private final boolean repeatsField;
     private final SimpleDateFormat printer;
 
     /** The alternatives to try. There are several if the pattern has an ISO 8601 offset. */
@@ -64,23 +74,30 @@ final class TimestampPattern {
      *
      * @throws IllegalArgumentException if the pattern is malformed
      */
-    TimestampPattern(String pattern) {
-        this.pattern = pattern;
+    TimestampPattern(String given) {
+        pattern = given.replace("ss.sss", "ss.SSS");
+        List<String> fields =
+                TOKEN.matcher(pattern)
+                        .results()
+                        .map(it -> it.group(1))
+                        .filter(Objects::nonNull)
+                        .toList();
+        repeatsField = Set.copyOf(fields).size() < fields.size();
         letters = pattern.replaceAll("'[^']*'|[^a-zA-Z]", "");
         String dated = has('w') ? pattern : withLetter(pattern, 'Y', 'y');
         String parsed = has('a') ? dated : withLetter(dated, 'h', 'H');
-        printer = compile(withField(dated, 'S', FRACTION_MARK));
+        printer = compile(withField(dated, 'S', FRACTION_MARK), Locale.ROOT);
         parsers =
                 Stream.of("XXX", "XX", "X")
                         .map(offset -> withField(parsed, 'X', offset))
                         .distinct()
-                        .map(TimestampPattern::compile)
+                        .map(it -> compile(it, PARSED_NAMES))
                         .toList();
         String marked = withField(parsed, 'S', FRACTION_MARK);
         String beforeFraction = marked.substring(0, Math.max(0, marked.indexOf(FRACTION_MARK)));
         fractionDigits = (int) letters.chars().filter(letter -> letter == 'S').count();
         fractionAdjacent = beforeFraction.matches(".*[a-zA-Z]");
-        fractionFinder = compile(beforeFraction + "S".repeat(fractionDigits));
+        fractionFinder = compile(beforeFraction + "S".repeat(fractionDigits), PARSED_NAMES);
         fractionFinder.setLenient(true);
     }
 
@@ -102,11 +119,11 @@ final class TimestampPattern {
                 .replaceAll(token -> token.group().charAt(0) == letter ? replacement : "$0");
     }
 
-    private static SimpleDateFormat compile(String pattern) {
+    private static SimpleDateFormat compile(String pattern, Locale names) {
         var calendar = new GregorianCalendar(TimeZone.getTimeZone("UTC"), Locale.ROOT);
         calendar.setGregorianChange(Date.from(Instant.ofEpochMilli(Long.MIN_VALUE)));
         calendar.setLenient(false);
-        var format = new SimpleDateFormat(pattern, Locale.ROOT);
+        var format = new SimpleDateFormat(pattern, names);
         format.setCalendar(calendar);
         return format;
     }
@@ -126,6 +143,12 @@ final class TimestampPattern {
      * @throws IllegalArgumentException if the text does not match or names no valid time
      */
     Instant parse(String text) {
+        if (repeatsField) {
+            throw new IllegalArgumentException(
+                    "the timestamp format "
+                            + pattern
+                            + " has a field twice; minutes are mm, and seconds ss");
+        }
         String whole = text;
         int nanos = 0;
         if (fractionDigits > 0) {
@@ -177,7 +200,9 @@ final class TimestampPattern {
         }
     }
 
-    /** Applies the fraction and offset that follow the text which the pattern covers. */
+    /**
+     * Applies the time of day, fraction and offset that follow the text which the pattern covers.
+     */
     private Instant withTail(Instant time, String text, int start) {
         if (start == text.length()) {
             return time;
@@ -186,17 +211,22 @@ final class TimestampPattern {
         if (!tail.matches()) {
             throw mismatch(text);
         }
-        String fraction = tail.group(1);
-        String offset = tail.group(2);
-        if ((fraction != null && !pattern.endsWith("s"))
+        String timeOfDay = tail.group("time");
+        String fraction = tail.group("fraction");
+        String offset = tail.group("offset");
+        boolean hasHour = letters.matches(".*[HhKk].*");
+        if ((timeOfDay != null && hasHour)
+                || (fraction != null && timeOfDay == null && !pattern.endsWith("s"))
                 || (offset != null
-                        && (!letters.matches(".*[msS]") || letters.matches(".*[XZz].*")))) {
+                        && ((timeOfDay == null && !hasHour) || letters.matches(".*[XZz].*")))) {
             throw mismatch(text);
         }
         try {
-            return time.plusNanos(fraction == null ? 0 : nanos(fraction))
+            return time.plusSeconds(
+                            timeOfDay == null ? 0 : LocalTime.parse(timeOfDay).toSecondOfDay())
+                    .plusNanos(fraction == null ? 0 : nanos(fraction))
                     .minusSeconds(offset == null ? 0 : ZoneOffset.of(offset).getTotalSeconds());
-        } catch (DateTimeException invalidOffset) {
+        } catch (DateTimeException outOfRange) {
             throw mismatch(text);
         }
     }

@@ -39,6 +39,12 @@ class LosslessTransformsTest {
                     yyyy-MM-dd HH:mm:ss           | 2026-03-29 03:00:00 PM          | refused
                     yyyy-MM-dd hh:mm:ss a         | 2026-03-29 03:00:00 PM          | 2026-03-29T15:00:00.000000000
                     YYYY-MM-dd hh:mm              | 2026-12-29 12:30                | 2026-12-29T12:30:00.000000000
+                    yyyy-MM-dd HH:mm:ss.sss       | 2026-03-29 10:00:07.023         | 2026-03-29T10:00:07.023000000
+                    yyyy-MM-dd HH:mm:ss           | 2026-03-29 10:00:00 UTC         | 2026-03-29T10:00:00.000000000
+                    EEE MMM dd HH:mm:ss zzz yyyy  | Wed Jul 01 12:00:00 CEST 2026   | 2026-07-01T10:00:00.000000000
+                    yyyy-MM-dd                    | 2026-07-01Z                     | 2026-07-01T00:00:00.000000000
+                    yyyy-MM-dd                    | 2026-07-01T12:00:00.5+02:00     | 2026-07-01T10:00:00.500000000
+                    yyyy-MM-dd HH:MM:SS           | 2026-03-29 10:05:07             | refused
                     dd.MM.yyyy                    | 3.4.2026                        | 2026-04-03T00:00:00.000000000
                     dd.MM.yyyy                    | 31.02.2026                      | refused
                     dd.MM.yyyy                    | 03.04.26                        | refused
@@ -55,7 +61,7 @@ class LosslessTransformsTest {
                             .format(new TimestampPattern(pattern).parse(text));
             assertThat(new TimestampPattern(pattern).parse(text)).isEqualTo(expected + "Z");
         } catch (IllegalArgumentException e) {
-            assertThat(e).hasMessageContaining(text).hasMessageContaining(pattern);
+            assertThat(e).hasMessageContaining(pattern);
             actual = "refused";
         }
         assertThat(actual).isEqualTo(expected);

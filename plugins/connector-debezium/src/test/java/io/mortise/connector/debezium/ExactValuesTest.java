@@ -46,6 +46,9 @@ class ExactValuesTest {
                         "'[123456789012345678901234567890, 4294967295, 65535, -32768]'",
                         "'{\"\": {}, \"ü\": [[], {\"a\": [null, 2.5e-5]}], \"z\": false}'",
                         "'0.0005'",
+                        "json_array(TIMESTAMP '2026-01-02 03:04:05', TIME '-10:00:00.5', DATE"
+                                + " '2026-01-02')",
+                        "json_array(x'00ff', CAST(repeat('a', 99) AS BINARY))",
                         "json_array(1.50, -0.0005, 0.00, 12345678901234567890.123456789012345678)",
                         "json_array(CAST(-1.5 AS DECIMAL(65, 30)), CAST(0.1 AS FLOAT))",
                         "json_array(" + unsigned + ")",

@@ -73,6 +73,7 @@ class UnloggedChangesTest {
                 CREATE TABLE ddl_calm (id int PRIMARY KEY, v varchar(5));
                 ALTER TABLE ddl_calm ADD early int DEFAULT 1;
                 CREATE TABLE ddl_swapped (id int PRIMARY KEY);
+                CREATE TABLE ddl_moved (id int PRIMARY KEY);
                 CREATE TABLE ddl_parts (id int PRIMARY KEY) PARTITION BY LIST (id);
                 CREATE TABLE part_1 PARTITION OF ddl_parts FOR VALUES IN (1);
                 CREATE TABLE part_2 PARTITION OF ddl_parts FOR VALUES IN (2);
@@ -99,6 +100,7 @@ class UnloggedChangesTest {
                 "ALTER TABLE ddl ALTER b TYPE int USING b * 100, DROP c",
                 "ALTER TABLE ddl ADD r float8 DEFAULT random()",
                 "DROP TABLE ddl_swapped; CREATE TABLE ddl_swapped (id int PRIMARY KEY)",
+                "ALTER TABLE ddl_moved RENAME TO elsewhere",
                 "DROP TABLE part_1",
                 "TRUNCATE part_2",
                 "ALTER TABLE ddl_parts ATTACH PARTITION part_3 FOR VALUES IN (3)");
@@ -107,6 +109,7 @@ class UnloggedChangesTest {
             "public.ddl: column b was converted",
             "public.ddl: column c was dropped",
             "public.ddl: column r was added with a value",
+            "public.ddl_moved: it was renamed or attached to another table",
             "public.ddl_swapped: it was replaced",
             "public.ddl_parts: a partition was dropped or detached",
             "public.ddl_parts: a partition was truncated or rewritten",
@@ -129,7 +132,7 @@ class UnloggedChangesTest {
                 "ALTER TABLE ddl ADD paid boolean NOT NULL DEFAULT true");
         awaitAlarms("public.ddl: column paid was added with a value");
         assertThat(pipelines.broker.awaitState("ddl", "RUNNING").path("lastError").asText())
-                .contains("public.ddl", "paid", "snapshot.mode=always", "warnings.cleared=9");
+                .contains("public.ddl", "paid", "snapshot.mode=always", "warnings.cleared=10");
     }
 
     @Test

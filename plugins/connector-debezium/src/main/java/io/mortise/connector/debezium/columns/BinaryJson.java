@@ -4,6 +4,7 @@ package io.mortise.connector.debezium.columns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonBinary;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonFormatter;
 import com.github.shyiko.mysql.binlog.event.deserialization.json.JsonStringFormatter;
@@ -13,6 +14,7 @@ import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.util.Base64;
 import java.util.Locale;
 
 /**
@@ -25,6 +27,8 @@ final class BinaryJson extends JsonBinary {
 
     /** MySQL prints a number with an exponent if its digits are this far from the point. */
     private static final int MAX_PLAIN_DIGITS = 15;
+
+    private static final int BASE64_LINE_LENGTH = 76;
 
     private final ByteArrayInputStream in;
 
@@ -124,11 +128,36 @@ final class BinaryJson extends JsonBinary {
                         (magnitude >> 30) & 0x3f,
                         (magnitude >> 24) & 0x3f,
                         magnitude & 0xffffff);
-        formatter.value(time.replaceFirst("\\.?0*$", ""));
+        formatter.value(time);
     }
 
-    /** Writes a double with the fewest digits that identify it, in MySQL's notation. */
+    /** Writes values in the notation of MySQL's SELECT. */
     private static final class Text extends JsonStringFormatter {
+        @Override
+        public void valueDatetime(
+                int year, int month, int day, int hour, int minute, int second, int micros) {
+            value(
+                    String.format(
+                            Locale.ROOT,
+                            "%04d-%02d-%02d %02d:%02d:%02d.%06d",
+                            year,
+                            month,
+                            day,
+                            hour,
+                            minute,
+                            second,
+                            micros));
+        }
+
+        @Override
+        public void valueOpaque(ColumnType type, byte[] bytes) {
+            String text =
+                    Base64.getMimeEncoder(BASE64_LINE_LENGTH, new byte[] {'\n'})
+                            .encodeToString(bytes);
+            value("base64:type" + type.getCode() + ":" + text);
+        }
+
+        /** Uses the fewest digits that identify the number. */
         @Override
         public void value(double value) {
             if (value == 0) {

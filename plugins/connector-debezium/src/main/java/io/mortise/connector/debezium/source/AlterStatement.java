@@ -34,6 +34,8 @@ final class AlterStatement extends StatementParser {
     private static final Set<String> MOVING_PARTITIONS =
             Set.of("drop", "truncate", "exchange", "discard", "import", "convert");
 
+    private static final String RENAMED = "it was renamed";
+
     private final TableDefinitions definitions;
     private final ColumnNameFilter columns;
     private final List<Change> changes = new ArrayList<>();
@@ -67,13 +69,22 @@ final class AlterStatement extends StatementParser {
     }
 
     private void rename() {
-        for (skipTo(Set.of("to")); accept("to"); skipTo(Set.of("to"))) {
-            renamedTo(tableName());
-        }
+        next(); // TABLE or TABLES
+        skipCondition();
+        do {
+            TableId table = tableName();
+            skipTo(Set.of("to"));
+            if (accept("to")) {
+                renamed(table, tableName());
+            }
+        } while (accept(","));
     }
 
-    private void renamedTo(TableId table) {
-        changes.add(new Change(table, "another table was renamed to it"));
+    /** A table that is renamed and then replaced, as online schema tools do, is reported once. */
+    private void renamed(TableId from, TableId to) {
+        changes.remove(new Change(to, RENAMED));
+        changes.add(new Change(from, RENAMED));
+        changes.add(new Change(to, "another table was renamed to it"));
     }
 
     private void alter() {
@@ -105,13 +116,18 @@ final class AlterStatement extends StatementParser {
         } else if (verb.equals("convert") && accept("table")) {
             changes.add(new Change(table, "a table was attached as a partition"));
         } else if (verb.equals("rename") && (accept("to") || accept("as"))) {
-            renamedTo(tableName());
+            renamed(table, tableName());
         } else if (!NOT_COLUMNS.contains(word())) {
             boolean column = accept("column");
-            skipCondition();
+            boolean conditional = skipCondition();
             switch (verb) {
-                case "add" -> added(table);
-                case "drop" -> report(table, name(), "was dropped");
+                case "add" -> added(table, conditional);
+                case "drop" -> {
+                    String name = name();
+                    if (!conditional || has(table, name)) {
+                        report(table, name, "was dropped");
+                    }
+                }
                 case "modify" -> modified(table, name());
                 case "change" -> changed(table, name(), name());
                 case "rename" -> {
@@ -120,7 +136,7 @@ final class AlterStatement extends StatementParser {
                         accept("to");
                         report(table, old, "was renamed to " + name());
                     } else {
-                        renamedTo(tableName());
+                        renamed(table, tableName());
                     }
                 }
                 default -> {}
@@ -128,7 +144,7 @@ final class AlterStatement extends StatementParser {
         }
     }
 
-    private void added(TableId table) {
+    private void added(TableId table, boolean conditional) {
         boolean list = accept("(");
         do {
             boolean column = !NOT_COLUMNS.contains(word());
@@ -138,10 +154,15 @@ final class AlterStatement extends StatementParser {
                 filled |= accept("default") ? !word().equals("null") : FILLING.contains(word());
                 skip();
             }
-            if (column && filled) {
+            if (column && filled && !(conditional && has(table, name))) {
                 report(table, name, "was added with a value");
             }
         } while (list && accept(","));
+    }
+
+    private boolean has(TableId table, String column) {
+        return definitions.columns(table.catalog(), table.table()).stream()
+                .anyMatch(it -> it.name().equalsIgnoreCase(column));
     }
 
     private void changed(TableId table, String old, String name) {
@@ -154,6 +175,7 @@ final class AlterStatement extends StatementParser {
 
     /** In strict mode the server refuses to shorten a value, but it rounds a fraction silently. */
     private void modified(TableId table, String name) {
+        boolean dropsSpaces = word().equals("char");
         String type = family(word());
         next();
         String scale = "0";
@@ -165,7 +187,9 @@ final class AlterStatement extends StatementParser {
         int digits = scale.matches("\\d{1,2}") ? Integer.parseInt(scale) : 0;
         for (Definition old : definitions.columns(table.catalog(), table.table())) {
             if (old.name().equalsIgnoreCase(name)
-                    && (!family(old.type()).equals(type) || digits < old.scale())) {
+                    && (!family(old.type()).equals(type)
+                            || digits < old.scale()
+                            || (dropsSpaces && !old.type().equals("char")))) {
                 report(table, old.name(), "was converted");
             }
         }
@@ -179,12 +203,14 @@ final class AlterStatement extends StatementParser {
                 .replaceFirst("^(numeric|dec|fixed)$", "decimal");
     }
 
-    /** Skips MariaDB's IF EXISTS or IF NOT EXISTS. */
-    private void skipCondition() {
-        if (accept("if")) {
+    /** Skips MariaDB's IF EXISTS or IF NOT EXISTS, and returns true if there was one. */
+    private boolean skipCondition() {
+        boolean found = accept("if");
+        if (found) {
             accept("not");
             accept("exists");
         }
+        return found;
     }
 
     private void report(TableId table, String column, String change) {

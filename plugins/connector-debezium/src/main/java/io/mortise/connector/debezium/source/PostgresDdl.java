@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,8 @@ final class PostgresDdl {
 
     /** Reports the changes since the last check, and then stores the current state. */
     void check(Consumer<Warning> report) throws SQLException {
-        Map<Long, Relation> current = read();
+        Set<Long> excluded = new HashSet<>();
+        Map<Long, Relation> current = read(excluded);
         Set<TableId> tablesBefore = tables(known);
         Set<TableId> tablesNow = tables(current);
         Set<Warning> found = new LinkedHashSet<>();
@@ -113,6 +115,12 @@ final class PostgresDdl {
                                 ? "a partition was dropped or detached"
                                 : "it was replaced";
                 found.add(Warning.ofDdl("", before.table, change));
+            } else if (before != null
+                    && isIncluded(before.table)
+                    && (now != null || excluded.contains(id))) {
+                found.add(
+                        Warning.ofDdl(
+                                "", before.table, "it was renamed or attached to another table"));
             }
             if (now != null && now.attached && tablesBefore.contains(now.table)) {
                 found.add(Warning.ofDdl("", now.table, "a table was attached as a partition"));
@@ -185,15 +193,19 @@ final class PostgresDdl {
         return config.getColumnFilter().matches(null, table.schema(), table.table(), column.name);
     }
 
-    /** Reads both queries from one snapshot, so that a rewrite is seen together with its cause. */
-    private Map<Long, Relation> read() throws SQLException {
+    /**
+     * Reads both queries from one snapshot, so that a rewrite is seen together with its cause.
+     *
+     * @param excluded receives the ids of the tables that are not captured
+     */
+    private Map<Long, Relation> read(Set<Long> excluded) throws SQLException {
         Map<Long, Relation> relations = new HashMap<>();
         try (var database =
                 new PostgresConnection(
                         config.getJdbcConfig(), PostgresConnection.CONNECTION_GENERAL)) {
             database.setAutoCommit(false);
             database.connection().setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-            database.query(RELATIONS, rows -> addRelations(rows, relations));
+            database.query(RELATIONS, rows -> addRelations(rows, relations, excluded));
             String ids = relations.keySet().toString().replace('[', '{').replace(']', '}');
             // PostgreSQL 10 lacks atthasmissing, and rewrites the table for every default instead.
             int version = database.connection().getMetaData().getDatabaseMajorVersion();
@@ -206,7 +218,8 @@ final class PostgresDdl {
         return relations;
     }
 
-    private void addRelations(ResultSet rows, Map<Long, Relation> relations) throws SQLException {
+    private void addRelations(ResultSet rows, Map<Long, Relation> relations, Set<Long> excluded)
+            throws SQLException {
         while (rows.next()) {
             var own = new TableId(null, rows.getString(2), rows.getString(3));
             var root = new TableId(null, rows.getString(4), rows.getString(5));
@@ -221,6 +234,8 @@ final class PostgresDdl {
                                 partition && rows.getBoolean(7),
                                 rows.getLong(6),
                                 new HashMap<>()));
+            } else {
+                excluded.add(rows.getLong(1));
             }
         }
     }

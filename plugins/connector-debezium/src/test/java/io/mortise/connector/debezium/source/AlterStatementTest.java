@@ -29,6 +29,8 @@ class AlterStatementTest {
                     ALTER TABLE t ADD PARTITION (PARTITION p VALUES IN (1)) | ~~
                     ALTER TABLE t CHANGE n n bigint(20) NOT NULL, MODIFY e enum('a', 'b') | ~~
                     ALTER TABLE t CONVERT TO CHARACTER SET utf8mb4, ADD secret int DEFAULT 1 | ~~
+                    ALTER TABLE t ADD IF NOT EXISTS n int DEFAULT 3, DROP COLUMN IF EXISTS x | ~~
+                    ALTER TABLE t MODIFY e char(9) | d.t: column e was converted
                     RENAME USER a TO b | ~~
                     ALTER DATABASE d CHARACTER SET latin1 | ~~
                     /* c */ alter table o.`t 1` add `key` int not null | o.t 1: column key was added with a value
@@ -39,8 +41,8 @@ class AlterStatementTest {
                     ALTER TABLE t MODIFY N varchar(9) | d.t: column n was converted
                     ALTER TABLE t DROP PARTITION p, modify | d.t: a partition was dropped, truncated or exchanged
                     ALTER IGNORE TABLE t ADD UNIQUE (n) | d.t: ALTER IGNORE can delete rows
-                    ALTER TABLE u RENAME t | d.t: another table was renamed to it
-                    RENAME TABLE t TO old, new TO t | d.old: another table was renamed to it; d.t: another table was renamed to it
+                    ALTER TABLE u RENAME t | d.u: it was renamed; d.t: another table was renamed to it
+                    RENAME TABLE t TO old, new TO t | d.old: another table was renamed to it; d.new: it was renamed; d.t: another table was renamed to it
                     """)
     void findsTheClausesThatChangeRows(String sql, String expected) {
         var changes =

@@ -3,6 +3,7 @@
 package io.mortise.admin.http;
 
 import io.mortise.connections.http.HttpPipeline;
+import io.mortise.connections.http.RequestAggregator;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.AdminProvider;
 import io.mortise.spi.admin.PassiveAdminContext;
@@ -100,7 +101,8 @@ public final class AdminHttp implements AdminProvider, PassiveAdminProvider {
                     http.addTo(
                             connection,
                             callers,
-                            new RequestAggregator(maxBodyBytes),
+                            new RequestAggregator(
+                                    maxBodyBytes, () -> Responses.tooLarge(maxBodyBytes)),
                             new WebSocketUpgrades(connection, connections));
             connection
                     .channel()

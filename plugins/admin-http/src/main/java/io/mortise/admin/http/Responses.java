@@ -67,6 +67,16 @@ final class Responses {
                 UnsentResponses.NO_ROOM.message());
     }
 
+    static FullHttpResponse tooLarge(int maxBodyBytes) {
+        return problem(
+                HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                Reason.TOO_LARGE,
+                "the request body exceeds the limit of "
+                        + maxBodyBytes
+                        + " bytes (plugins.admin-http.maxBodyBytes); use the command line to"
+                        + " install a larger bundle");
+    }
+
     /** Converts a response of the kernel to HTTP. */
     static FullHttpResponse of(Administration.Response answer) {
         return of(HttpResponseStatus.valueOf(answer.status()), JSON, answer.body());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.connections.http.RequestAggregator;
 import io.mortise.spi.Reason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -34,7 +35,10 @@ class ResponsesTest {
 
     @Test
     void aBodyThatIsTooLargeIsRefusedInThatShape() {
-        var channel = new EmbeddedChannel(new HttpServerCodec(), new RequestAggregator(10));
+        var channel =
+                new EmbeddedChannel(
+                        new HttpServerCodec(),
+                        new RequestAggregator(10, () -> Responses.tooLarge(10)));
         channel.writeInbound(
                 Unpooled.copiedBuffer(
                         "POST /api/v1/topics HTTP/1.1\r\nContent-Length: 11\r\n\r\nhello world",

@@ -3,6 +3,7 @@
 package io.mortise.connector.kafkaconnect.rest;
 
 import io.mortise.connections.http.HttpPipeline;
+import io.mortise.connections.http.RequestAggregator;
 import io.mortise.spi.admin.AdminContext;
 import io.mortise.spi.admin.AdminProvider;
 import io.mortise.spi.protocol.Connection;
@@ -11,7 +12,6 @@ import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 
 /** Entry point of the REST API, which opens the listener {@code kafka-connect}. */
@@ -27,7 +27,7 @@ public final class ConnectRest implements AdminProvider {
         var http =
                 new HttpPipeline(
                         context.broker().memory(),
-                        _ -> MAX_BODY_BYTES,
+                        _ -> Long.MAX_VALUE,
                         (status, why) -> Answer.error(status.code(), why.message()).response());
         context.listen(
                 new ListenerSpec(
@@ -43,7 +43,18 @@ public final class ConnectRest implements AdminProvider {
             AdminContext context, Api api, HttpPipeline http, Connection connection) {
         var login =
                 new RestLogin(context.administration(), context.broker().security(), connection);
-        var stages = http.addTo(connection, login, new HttpObjectAggregator(MAX_BODY_BYTES));
+        var stages =
+                http.addTo(
+                        connection,
+                        login,
+                        new RequestAggregator(
+                                MAX_BODY_BYTES,
+                                () ->
+                                        Answer.error(
+                                                        413,
+                                                        "the request body exceeds the limit of 1"
+                                                                + " MB")
+                                                .response()));
         connection.channel().pipeline().addLast(new RequestHandler(context, api, stages));
     }
 

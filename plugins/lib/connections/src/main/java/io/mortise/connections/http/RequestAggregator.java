@@ -1,8 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-package io.mortise.admin.http;
+package io.mortise.connections.http;
 
-import io.mortise.spi.Reason;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -11,16 +10,18 @@ import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
+import java.util.function.Supplier;
+
 /**
  * Aggregates the parts of a request, and responds in the API's error format if the body is too
  * large.
  */
-final class RequestAggregator extends HttpObjectAggregator {
-    private final int maxBodyBytes;
+public final class RequestAggregator extends HttpObjectAggregator {
+    private final Supplier<FullHttpResponse> tooLarge;
 
-    RequestAggregator(int maxBodyBytes) {
+    public RequestAggregator(int maxBodyBytes, Supplier<FullHttpResponse> tooLarge) {
         super(maxBodyBytes);
-        this.maxBodyBytes = maxBodyBytes;
+        this.tooLarge = tooLarge;
     }
 
     /** Responds to a client that sends {@code Expect: 100-continue} (RFC 9110, section 10.1.1). */
@@ -30,22 +31,12 @@ final class RequestAggregator extends HttpObjectAggregator {
         Object answer = super.newContinueResponse(start, maxContentLength, pipeline);
         return answer instanceof FullHttpResponse response
                         && response.status().equals(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)
-                ? tooLarge()
+                ? tooLarge.get()
                 : answer;
     }
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
-        context.writeAndFlush(tooLarge()).addListener(ChannelFutureListener.CLOSE);
-    }
-
-    private FullHttpResponse tooLarge() {
-        return Responses.problem(
-                HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                Reason.TOO_LARGE,
-                "the request body exceeds the limit of "
-                        + maxBodyBytes
-                        + " bytes (plugins.admin-http.maxBodyBytes); use the command line to"
-                        + " install a larger bundle");
+        context.writeAndFlush(tooLarge.get()).addListener(ChannelFutureListener.CLOSE);
     }
 }

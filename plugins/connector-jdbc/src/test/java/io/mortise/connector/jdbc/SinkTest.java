@@ -420,6 +420,20 @@ class SinkTest {
         }
     }
 
+    @Test
+    void aKeyAgreesWithItsFieldWhateverTheirJsonTypes() throws Exception {
+        try (Carrying carrying =
+                new Carrying(Kind.POSTGRESQL, "", "auto.create=true", "errors.tolerance=all")) {
+            carrying.send("1", "{\"id\": 1}")
+                    .send("true", "{\"id\": true}")
+                    .send("\"hall\"", "{\"id\": \"hall\"}")
+                    .send("2", "{\"id\": 3}")
+                    .carry();
+            assertThat(carrying.rows("id")).containsExactlyInAnyOrder("1", "true", "\"hall\"");
+            assertThat(carrying.rejected()).singleElement().asString().contains("differ");
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MARIADB"})
     void aMissingPartitionIsRetriedAndRejectsNoRecord(Kind kind) throws Exception {

@@ -121,6 +121,32 @@ class SourceTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL", "MARIADB"})
+    void eachRowIsReadOnceWhateverTheTypesOfItsKey(Kind kind) throws Exception {
+        TestDatabase database = TestDatabase.of(kind);
+        database.execute(
+                "CREATE TABLE "
+                        + table
+                        + " (e enum('z', 'a'), f float, t bit(8), b varbinary(4),"
+                        + " at timestamp NOT NULL DEFAULT '2026-01-01', PRIMARY KEY (e, f, t, b))",
+                "INSERT INTO "
+                        + table
+                        + " (e, f, t, b) SELECT * FROM (SELECT 'z' e UNION SELECT 'a') e,"
+                        + " (SELECT 0.1 f UNION SELECT 0.7) f, (SELECT 9 t UNION SELECT 170) t,"
+                        + " (SELECT x'00ff' b UNION SELECT x'80' UNION SELECT x'fe01') b");
+        try (SourceHarness source =
+                        harness(
+                                database,
+                                "mode=timestamp",
+                                "timestamp.column.name=at",
+                                "batch.max.rows=1");
+                SourceRun run = source.task()) {
+            bring(run, 24);
+            assertThat(texts(source)).hasSize(24).doesNotHaveDuplicates();
+        }
+    }
+
     private void roundTrip(Kind kind, String columns, String rows) throws Exception {
         TestDatabase database = TestDatabase.of(kind);
         String copy = table + "copy";

@@ -92,11 +92,15 @@ class MongoSinkTest {
                                 "7",
                                 "{\"_id\": 7}",
                                 "{\"id\": 8}",
-                                "{\"_id\": 8}"))
+                                "{\"_id\": 8}",
+                                "\"tea\"",
+                                "{\"_id\": \"tea\"}",
+                                "{\"id\": \"{\\\"$oid\\\": \\\"65f1a2b3c4d5e6f708091a2b\\\"}\"}",
+                                "{\"_id\": {\"$oid\": \"65f1a2b3c4d5e6f708091a2b\"}}"))
                 .singleElement()
                 .asString()
                 .startsWith("0: the value's _id differs");
-        assertThat(server.collection(topic).countDocuments()).isEqualTo(2);
+        assertThat(server.collection(topic).countDocuments()).isEqualTo(4);
     }
 
     @ParameterizedTest

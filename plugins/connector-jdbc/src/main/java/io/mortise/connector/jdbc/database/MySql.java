@@ -11,6 +11,7 @@ import io.mortise.spi.connector.FieldType;
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -19,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -122,6 +124,7 @@ final class MySql extends Dialect {
 
     private static final int NOT_NULL = 1048;
     private static final String OUT_OF_RANGE = "22003";
+    private static final String HEX_PREFIX = "\\x";
     private static final String NEW = "mortise_new";
     private static final int BITS_PER_BYTE = 8;
     private static final int MAX_PRECISION = 65;
@@ -643,6 +646,10 @@ final class MySql extends Dialect {
             long bits = row.getLong(place);
             return row.wasNull() ? null : Long.toUnsignedString(bits);
         }
+        if (column.kind() == Kind.BYTES) {
+            byte[] bytes = row.getBytes(place);
+            return bytes == null ? null : HEX_PREFIX + HexFormat.of().formatHex(bytes);
+        }
         String text = row.getString(place);
         if (text == null) {
             return null;
@@ -663,10 +670,27 @@ final class MySql extends Dialect {
     @Override
     public void bindText(PreparedStatement statement, int place, Column column, String text)
             throws SQLException {
-        switch (column.kind()) {
+        if (column.type().startsWith("enum(")) {
+            // An enum is sorted by the index of its label, but compared with a text as text.
+            statement.setInt(place, column.labels().indexOf(text) + 1);
+            return;
+        }
+        switch (column.type().startsWith("bit") ? Kind.INTEGER : column.kind()) {
             case INTEGER, DECIMAL -> statement.setBigDecimal(place, new BigDecimal(text));
+            case SINGLE -> statement.setDouble(place, Float.parseFloat(text));
+            case BYTES -> statement.setBytes(place, positionBytes(text));
             case TIMESTAMP -> statement.setString(place, text.replace("Z", ""));
             default -> statement.setString(place, text);
         }
+    }
+
+    /**
+     * Decodes a binary position. Releases up to 0.5.0 stored it as UTF-8 text, which is exact up to
+     * its first replacement character, so reading resumes at or before the right row.
+     */
+    private static byte[] positionBytes(String text) {
+        return text.matches("\\\\x(?:\\p{XDigit}{2})*+")
+                ? HexFormat.of().parseHex(text, HEX_PREFIX.length(), text.length())
+                : text.replaceFirst("(?s)\\uFFFD.*", "").getBytes(StandardCharsets.UTF_8);
     }
 }

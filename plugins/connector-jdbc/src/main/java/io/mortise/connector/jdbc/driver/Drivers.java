@@ -40,6 +40,8 @@ public final class Drivers {
     public Drivers(Path folder) {
         this.folder = folder;
         findDriversOfApplication();
+        // The scan loads this plugin's copy of each driver that another plugin has registered.
+        DriverCleanup.deregisterJdbcDrivers();
     }
 
     /**

@@ -83,22 +83,20 @@ public final class RowMapper {
         SinkRecord record = document.record();
         @Nullable Object[] found = new @Nullable Object[table.columns().size()];
         BitSet given = new BitSet(found.length);
-        if (settings.keyMode() == KeyMode.RECORD_KEY) {
-            for (var part : document.key(settings).entrySet()) {
-                set(
-                        found,
-                        given,
-                        table.columnIndex(part.getKey()),
-                        part.getValue(),
-                        document.type(part.getKey()));
-            }
+        Map<String, JsonNode> keyParts =
+                settings.keyMode() == KeyMode.RECORD_KEY ? document.key(settings) : Map.of();
+        for (var part : keyParts.entrySet()) {
+            int place = table.columnIndex(part.getKey());
+            set(found, given, place, part.getValue(), document.type(part.getKey()));
         }
         JsonNode object = document.value();
         if (object == null) {
             return deletion(record, found);
         }
         for (var member : object.properties()) {
-            member(found, given, document, member.getKey(), member.getValue());
+            if (!isInKey(keyParts, member.getKey(), member.getValue())) {
+                member(found, given, document, member.getKey(), member.getValue());
+            }
         }
         clearAbsent(document, found, given);
         for (String name : document.unchanged()) {
@@ -187,11 +185,41 @@ public final class RowMapper {
         }
     }
 
+    /** Returns true if the key's part for the field's column holds the field's value. */
+    private boolean isInKey(Map<String, JsonNode> keyParts, String name, JsonNode value) {
+        for (var part : keyParts.entrySet()) {
+            if (table.columnIndex(part.getKey()) == table.columnIndex(name)) {
+                return holds(part.getValue(), ExtendedJson.unwrap(value));
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns true if a key is the value, its text or its JSON text, or has such a field as
+     * Debezium's key for a document has.
+     */
+    private static boolean holds(JsonNode given, JsonNode value) {
+        JsonNode key = ExtendedJson.unwrap(given);
+        if (key.equals(value)
+                || (key.isValueNode()
+                        && value.isValueNode()
+                        && key.asText().equals(value.asText()))) {
+            return true;
+        }
+        if (key.isTextual()) {
+            JsonNode parsed = Document.parseOrNull(key.textValue());
+            return parsed != null && holds(parsed, value);
+        }
+        return key.isObject() && key.valueStream().anyMatch(part -> holds(part, value));
+    }
+
     /** Rejects a field whose column already has another value from the key. */
     private void requireSameAsKey(
             Column column, @Nullable Object key, JsonNode field, @Nullable FieldType type)
             throws RecordMappingException {
-        if (same(column, key, values.convert(column, field, type))) {
+        boolean comparable = column.kind() != Column.Kind.TEXT || field.isTextual();
+        if (comparable && same(column, key, values.convert(column, field, type))) {
             return;
         }
         throw new RecordMappingException(

@@ -280,8 +280,8 @@ final class Values {
             return value.booleanValue();
         }
         return switch (plain(value)) {
-            case "true", "1" -> true;
-            case "false", "0" -> false;
+            case "true", "t", "1" -> true;
+            case "false", "f", "0" -> false;
             default -> throw wrong(column, value);
         };
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,15 +38,7 @@ class DriversTest {
     })
     void aJarInTheFolderIsFoundAndNothingOfItStays(
             String kind, String jar, String coordinates, @TempDir Path folder) throws Exception {
-        List<URL> urls = new ArrayList<>();
-        for (String entry : PATH) {
-            if (!entry.contains("mysql-connector") && !entry.contains("mariadb-java")) {
-                urls.add(Path.of(entry).toUri().toURL());
-            }
-        }
-        try (var plugin =
-                new URLClassLoader(
-                        urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader plugin = pluginLoader()) {
             Class<?> type = plugin.loadClass(Drivers.class.getName());
             Object drivers = type.getConstructor(Path.class).newInstance(folder);
             Class<?> kinds = plugin.loadClass(DriverKind.class.getName());
@@ -68,6 +61,37 @@ class DriversTest {
                     },
                     () -> "classes of the driver stay");
         }
+    }
+
+    @Test
+    void anUnusedBundledDriverIsNotLeftRegistered() throws Exception {
+        Class.forName(DriverKind.POSTGRESQL.className()); // as another plugin does
+        WeakReference<ClassLoader> loader = startAndStopPlugin();
+        ConnectorBroker.await(
+                () -> {
+                    System.gc();
+                    return loader.get() == null;
+                },
+                () -> "classes of the plugin stay");
+    }
+
+    private static WeakReference<ClassLoader> startAndStopPlugin() throws Exception {
+        try (URLClassLoader plugin = pluginLoader()) {
+            plugin.loadClass(Drivers.class.getName())
+                    .getConstructor(Path.class)
+                    .newInstance(Path.of("none"));
+            return new WeakReference<>(plugin);
+        }
+    }
+
+    private static URLClassLoader pluginLoader() throws Exception {
+        List<URL> urls = new ArrayList<>();
+        for (String entry : PATH) {
+            if (!entry.contains("mysql-connector") && !entry.contains("mariadb-java")) {
+                urls.add(Path.of(entry).toUri().toURL());
+            }
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
     /** Has a driver do what it starts threads and registers itself for. */

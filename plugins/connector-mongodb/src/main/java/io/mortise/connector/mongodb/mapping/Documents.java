@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.mongodb.mapping;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.mongodb.client.model.InsertOneModel;
 import com.mongodb.client.model.ReplaceOneModel;
 import com.mongodb.client.model.ReplaceOptions;
@@ -51,17 +53,13 @@ final class Documents {
     }
 
     /**
-     * Rejects a document whose own {@code _id} would be lost. It is not lost if the new id, or a
-     * field of it, has the same value or is that value as text.
+     * Rejects a document whose own {@code _id} would be lost. It is not lost if the new id holds
+     * it.
      */
     static void requireOwnIdKept(BsonValue id, BsonDocument document)
             throws RecordMappingException {
         BsonValue own = document.get(ID);
-        if (own == null
-                || own.isNull()
-                || same(id, own)
-                || (id instanceof BsonDocument parts
-                        && parts.values().stream().anyMatch(part -> same(part, own)))) {
+        if (own == null || own.isNull() || holds(id, own)) {
             return;
         }
         throw new RecordMappingException(
@@ -73,16 +71,36 @@ final class Documents {
                         + SinkSettings.BY_POSITION);
     }
 
-    private static boolean same(BsonValue one, BsonValue other) {
-        return one.equals(other) || asText(one).equals(asText(other));
+    /**
+     * Returns true if an id is the value, its text or its JSON text, or has such a field as
+     * Debezium's key has.
+     */
+    private static boolean holds(BsonValue id, BsonValue value) {
+        if (id.equals(value) || comparable(id).equals(comparable(value))) {
+            return true;
+        }
+        if (id instanceof BsonString text) {
+            try {
+                byte[] json = ("{\"v\":" + text.getValue() + "}").getBytes(UTF_8);
+                return holds(JsonToBson.legacyDocument(json).get("v"), value);
+            } catch (RecordMappingException notJson) {
+                return false;
+            }
+        }
+        return id instanceof BsonDocument parts
+                && parts.values().stream().anyMatch(part -> holds(part, value));
     }
 
-    /** Returns the text of a value that a key of plain text can stand for, or else the value. */
-    private static Object asText(BsonValue value) {
+    /** Returns a form in which text and the types of whole numbers do not differ. */
+    private static Object comparable(BsonValue value) {
         return switch (value.getBsonType()) {
             case STRING -> value.asString().getValue();
             case INT32, INT64 -> Long.toString(value.asNumber().longValue());
             case OBJECT_ID -> value.asObjectId().getValue().toHexString();
+            case DOCUMENT ->
+                    value.asDocument().entrySet().stream()
+                            .map(field -> List.of(field.getKey(), comparable(field.getValue())))
+                            .toList();
             default -> value;
         };
     }

@@ -81,11 +81,11 @@ class DeliveryWarningsTest {
     void emqxPrefixesAreReported() {
         subscribe("worker", "$queue/jobs", "$queue/more", "$exclusive/lock");
         Mqtt5BlockingClient publisher = connect("publisher");
-        publisher.publishWith().topic("$delayed/10/jobs").send();
+        publisher.publishWith().topic("$delayed/soon/jobs").send();
 
         Await.until("three warnings", () -> warnings.size() == 3);
         publisher.disconnect();
         assertThat(String.join("\n", warnings))
-                .containsSubsequence("$queue/", "$exclusive/", "'$delayed/10/jobs'");
+                .containsSubsequence("$queue/", "$exclusive/", "'$delayed/soon/jobs'");
     }
 }

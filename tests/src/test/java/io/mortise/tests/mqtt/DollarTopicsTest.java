@@ -91,7 +91,7 @@ class DollarTopicsTest {
             Mqtt5BlockingClient client = connected(broker.mqttPort(), "client");
             for (String first :
                     List.of("$SYS", "$share", "$delayed", "$exclusive", "$queue", "$replay")) {
-                assertThatThrownBy(() -> publish(client, first + "/1/a", 1, "x"))
+                assertThatThrownBy(() -> publish(client, first + "/x/a", 1, "x"))
                         .isInstanceOfSatisfying(
                                 Mqtt5PubAckException.class,
                                 e ->

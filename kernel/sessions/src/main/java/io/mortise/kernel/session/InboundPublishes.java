@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.session.StoredSession.Place;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.broker.Message;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Handles a session's exactly-once (QoS 2) publishes. The record names the session and the packet
@@ -36,6 +39,7 @@ final class InboundPublishes {
     private final Journal journal;
     private final PublishingClient publisher;
     private final Runnable onEnd;
+    private final Consumer<Refusal> onFailure;
     private final long incarnation;
     private long sequence;
     private int underWay;
@@ -44,6 +48,7 @@ final class InboundPublishes {
      * Creates the handler for one connection.
      *
      * @param onEnd called whenever a pending publish completes
+     * @param onFailure closes the connection if the outcome of a publish is unknown
      */
     InboundPublishes(
             SessionHost host,
@@ -51,7 +56,9 @@ final class InboundPublishes {
             Journal journal,
             PublishingClient publisher,
             ResumedState resumed,
-            Runnable onEnd) {
+            Runnable onEnd,
+            Consumer<Refusal> onFailure) {
+        this.onFailure = onFailure;
         this.onEnd = onEnd;
         this.host = host;
         this.context = context;
@@ -65,8 +72,16 @@ final class InboundPublishes {
 
     void publish(String clientId, int identifier, Message message, PublishCallback callback) {
         if (!identifiers.begin(identifier, callback)) {
-            Place place = message.retained() ? resumed.get(identifier) : null;
-            if (place != null) {
+            Place place = resumed.get(identifier);
+            if (place != null && place.partition().equals(DelayedExactlyOnce.HELD)) {
+                message.payload().release();
+                afterRelease(
+                        DelayedExactlyOnce.releaseAgain(
+                                context.delivery.services(), place.offset()),
+                        callback);
+                return;
+            }
+            if (place != null && message.retained()) {
                 retainAgain(place, message, callback);
                 return;
             }
@@ -134,6 +149,30 @@ final class InboundPublishes {
         }
     }
 
+    /**
+     * Completes a delayed publish once its release is durable. A failed release may have taken
+     * effect, so the connection is closed first: the client must retransmit the publish rather than
+     * treat it as refused.
+     */
+    private void afterRelease(CompletionStage<Boolean> release, PublishCallback callback) {
+        release.whenComplete(
+                (_, failure) ->
+                        context.turn.execute(
+                                () -> {
+                                    Refusal refusal =
+                                            failure == null
+                                                    ? null
+                                                    : new Refusal(
+                                                            Reason.STORAGE_UNAVAILABLE,
+                                                            "the delayed message cannot be stored: "
+                                                                    + failure.getMessage());
+                                    if (refusal != null) {
+                                        onFailure.accept(refusal);
+                                    }
+                                    callback.completed(refusal);
+                                }));
+    }
+
     /** Returns the leader epoch in which an offset was assigned. */
     static int epochOf(Partition partition, long offset) {
         int epoch = partition.leaderEpoch();
@@ -183,6 +222,24 @@ final class InboundPublishes {
                     refusal -> noted(refusal));
         }
 
+        @Override
+        public void held(long heldId, long dueMillis) {
+            done(); // Recovery need not scan the topic for this publish.
+            journal.note(
+                    SessionEvents.inbound(identifier, number, DelayedExactlyOnce.HELD, heldId),
+                    refusal -> {
+                        if (refusal == null) {
+                            afterRelease(
+                                    DelayedExactlyOnce.release(
+                                            context.delivery.services(), heldId, dueMillis),
+                                    this::end);
+                        } else {
+                            onFailure.accept(refusal);
+                            end(refusal);
+                        }
+                    });
+        }
+
         /**
          * Lets the mark advance only if the journal entry is durable. Otherwise recovery must still
          * be able to find the record.
@@ -206,6 +263,10 @@ final class InboundPublishes {
             } else if (refusal != null) {
                 journal.note(SessionEvents.released(identifier));
             }
+            end(refusal);
+        }
+
+        private void end(@Nullable Refusal refusal) {
             identifiers.end(identifier, refusal);
             underWay--;
             onEnd.run();

@@ -108,7 +108,8 @@ final class OnlineSession
         this.inFlight = new InFlight(request.receiveMaximum());
         this.publisher = new ClientPublisher(context, this);
         this.inbound =
-                new InboundPublishes(host, context, journal, publisher, resumed, this::letGo);
+                new InboundPublishes(
+                        host, context, journal, publisher, resumed, this::letGo, this::fail);
         this.subscriptions = new SessionSubscriptions(this, context.delivery);
         this.noted = new NotedDeliveries(this, inFlight, journal);
         this.outgoing = new Outgoing(receiver, host.counters(), journal, inFlight, noted, resumed);

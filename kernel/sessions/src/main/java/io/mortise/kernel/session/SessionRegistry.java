@@ -167,6 +167,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
     private void begin() {
         log.onReload(failedShards::failed, failedShards::readAgain);
+        DelayedExactlyOnce.recover(log, services);
         offline.takeOver();
         unsettled.start();
         groups.start();

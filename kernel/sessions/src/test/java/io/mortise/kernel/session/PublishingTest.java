@@ -31,6 +31,19 @@ class PublishingTest {
         assertThat(publisher.answered).isEqualTo(1);
     }
 
+    @Test
+    void theRulesApplyToTheRealAddressOfADelayedMessage() {
+        world.denied.add("WRITE t/secret");
+        world.denied.add("WRITE $delayed/5/t/open");
+        publisher.publish("$delayed/5/t/secret", "x", 1);
+        world.run(100);
+        assertThat(publisher.refusedFor()).isEqualTo(Reason.NOT_AUTHORIZED);
+        publisher.publish("$delayed/5/t/open", "x", 1);
+        world.run(100);
+        assertThat(publisher.answered).isEqualTo(2);
+        assertThat(publisher.refused).isNull();
+    }
+
     /** Nobody who is away would get it. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})

@@ -98,6 +98,8 @@ class WillTest {
         "w/x, ",
         "$aws/x, ",
         "$delayed/x, INVALID_TOPIC_NAME",
+        "$delayed/5/w/x, ",
+        "$delayed/5/w/denied, NOT_AUTHORIZED",
     })
     void aWillIsJudgedAsItsPublishWouldBe(String address, @Nullable Reason reason) {
         world.denied.add("WRITE w/denied");

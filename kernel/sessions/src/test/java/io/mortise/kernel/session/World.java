@@ -8,6 +8,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.SessionStorage;
+import io.mortise.kernel.held.BrokerHeldMessages;
+import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.spi.Reason;
@@ -45,6 +47,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
@@ -68,6 +71,8 @@ final class World {
 
     private final VolatileFileLayer postingsFiles = new VolatileFileLayer();
 
+    private final boolean holdsMessages;
+    private long lastProducerId;
     DeliveryServices services;
     SessionRegistry registry;
 
@@ -79,6 +84,12 @@ final class World {
     }
 
     World(long seed, SessionStorage.Factory factory) {
+        this(seed, factory, false);
+    }
+
+    /** With {@code holdsMessages}, the storage must have the kernel's own partitions. */
+    World(long seed, SessionStorage.Factory factory, boolean holdsMessages) {
+        this.holdsMessages = holdsMessages;
         storage = factory.open(clock, scheduler, seed);
         topics = storage instanceof MemoryTopics memory ? memory : new MemoryTopics(scheduler);
         random = new Random(seed);
@@ -104,6 +115,15 @@ final class World {
                 new DeliveryServices(
                                 storage.topics(), new Rules(), clock, scheduler, buffers, postings)
                         .with(new Memory());
+        if (holdsMessages) {
+            services =
+                    services.with(
+                            new BrokerHeldMessages(
+                                    services,
+                                    () -> CompletableFuture.completedFuture(++lastProducerId),
+                                    new HeldLimits(1_000, 1_000, 64 << 20),
+                                    metrics));
+        }
         QueueRegistry queues = new QueueRegistry(services, metrics);
         SessionRegistry made =
                 new SessionRegistry(services, queues, random, metrics, storage.index());

@@ -38,4 +38,11 @@ public interface SequencedListener {
      *     ExactlyOnceGate}
      */
     default void entered(Topic topic, int partition, long generation) {}
+
+    /**
+     * Called instead of {@link #sequenced} and of the publish's callback when a delayed
+     * exactly-once publish is durable as an undecided held message. The listener must release that
+     * message and complete the publish.
+     */
+    default void held(long heldId, long dueMillis) {}
 }

@@ -17,6 +17,7 @@ import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.record.HeaderNames;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
@@ -44,6 +45,13 @@ public final class PublishRules {
      */
     public static @Nullable Refusal ahead(
             DeliveryServices services, TenantId tenant, PublishingClient who, Message message) {
+        if (DelayedAddress.matches(message.address())) {
+            long now = services.clock().wallMillis();
+            Refusal refusal = DelayedAddress.refusal(message, now);
+            return refusal == null
+                    ? ahead(services, tenant, who, DelayedAddress.resolve(message, now))
+                    : refusal;
+        }
         Refusal refusal = address(services, who, message.address());
         return refusal == null ? topic(services, tenant, who, message) : refusal;
     }
@@ -112,6 +120,11 @@ public final class PublishRules {
                     Reason.NOT_AUTHORIZED,
                     address + ": only the broker publishes to " + OF_THE_BROKER + "#");
         }
+        if (message.qos() > 0 && address.startsWith(DelayedAddress.PREFIX)) {
+            return new Refusal(
+                    Reason.INVALID_REQUEST,
+                    address + ": the first level is reserved for $delayed/SECONDS/TOPIC");
+        }
         return message.qos() <= (ofBridge ? 1 : 0)
                 ? null
                 : new Refusal(
@@ -123,12 +136,14 @@ public final class PublishRules {
 
     /**
      * Returns true if a message still reaches the live subscribers although its topic was refused.
-     * A QoS 0 message to a {@code $} address needs no permission to create the catch-all topic.
+     * A QoS 0 message to a {@code $} address needs no permission to create the catch-all topic,
+     * unless it is delayed.
      */
     static boolean isLiveDespite(Refusal ofTopic, Message message) {
         return ofTopic.reason() == Reason.NOT_AUTHORIZED
                 && message.qos() == 0
-                && message.address().bytes()[0] == '$';
+                && message.address().bytes()[0] == '$'
+                && message.headers().stream().noneMatch(it -> it.name().equals(HeaderNames.DUE));
     }
 
     private static @Nullable Refusal catchAll(

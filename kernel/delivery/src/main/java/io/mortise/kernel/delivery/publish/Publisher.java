@@ -91,7 +91,11 @@ public final class Publisher {
             @Nullable PublishCallback callback,
             @Nullable SequencedListener sequenced) {
         if (who.sequence().isWaiting()) {
-            defer(new Publish(who, message, exactlyOnce, callback, sequenced));
+            Publish waiting =
+                    withDelayResolved(new Publish(who, message, exactlyOnce, callback, sequenced));
+            if (waiting != null) {
+                defer(waiting);
+            }
             return;
         }
         Address address = message.address();
@@ -107,12 +111,49 @@ public final class Publisher {
             return;
         }
         Publish publish = new Publish(who, message, exactlyOnce, callback, sequenced);
+        if (hasDelayedAddress(publish)) {
+            Publish resolved = withDelayResolved(publish);
+            if (resolved != null) {
+                publish(who, resolved.message(), exactlyOnce, callback, sequenced);
+            }
+            return;
+        }
         Refusal refusal = PublishRules.address(services, who, address);
         if (refusal != null) {
             turn.loop().execute(() -> publish.refuse(refusal));
             return;
         }
         route(publish, slot, version);
+    }
+
+    /**
+     * Replaces a {@link DelayedAddress} by the real address and a due time. Other publishes are
+     * returned unchanged.
+     *
+     * @return null if the publish was refused
+     */
+    private @Nullable Publish withDelayResolved(Publish publish) {
+        Message message = publish.message();
+        if (!hasDelayedAddress(publish)) {
+            return publish;
+        }
+        long now = services.clock().wallMillis();
+        Refusal refusal = DelayedAddress.refusal(message, now);
+        if (refusal != null) {
+            turn.loop().execute(() -> publish.refuse(refusal));
+            return null;
+        }
+        return new Publish(
+                publish.who(),
+                DelayedAddress.resolve(message, now),
+                publish.exactlyOnce(),
+                publish.callback(),
+                publish.sequenced());
+    }
+
+    /** A publish that skips the rules for topics must not be redirected to another topic. */
+    private static boolean hasDelayedAddress(Publish publish) {
+        return DelayedAddress.matches(publish.message().address()) && !publish.who().authorized();
     }
 
     /** Queues a publish behind the client's earlier ones. Its topic is created in the meantime. */

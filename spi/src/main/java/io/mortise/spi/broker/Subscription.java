@@ -10,6 +10,10 @@ package io.mortise.spi.broker;
  * @param retainAsPublished true to deliver messages with the retain flag that they were published
  *     with
  * @param identifier the subscription identifier, or 0 if there is none
+ * @param exclusive true to claim the filter. Until this subscription or its session ends, an
+ *     exclusive subscription of another session to the same filter is refused with {@code
+ *     QUOTA_EXCEEDED}. Subscriptions that are not exclusive are unaffected. The filter must not be
+ *     shared
  */
 public record Subscription(
         AddressFilter filter,
@@ -17,7 +21,19 @@ public record Subscription(
         boolean noLocal,
         boolean retainAsPublished,
         RetainHandling retainHandling,
-        int identifier) {
+        int identifier,
+        boolean exclusive) {
+    /** Creates a subscription that is not exclusive. */
+    public Subscription(
+            AddressFilter filter,
+            int maximumQos,
+            boolean noLocal,
+            boolean retainAsPublished,
+            RetainHandling retainHandling,
+            int identifier) {
+        this(filter, maximumQos, noLocal, retainAsPublished, retainHandling, identifier, false);
+    }
+
     /**
      * Determines whether retained messages are sent when a client subscribes. The ordinals are the
      * values that MQTT 5.0 defines.

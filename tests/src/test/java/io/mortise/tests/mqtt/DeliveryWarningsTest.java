@@ -78,14 +78,14 @@ class DeliveryWarningsTest {
     }
 
     @Test
-    void emqxPrefixesAreReported() {
-        subscribe("worker", "$queue/jobs", "$queue/more", "$exclusive/lock");
+    void onlyAPublishToAReservedTopicIsReported() {
+        subscribe("worker", "$queue/jobs");
+        subscribe("owner", "$exclusive/lock");
         Mqtt5BlockingClient publisher = connect("publisher");
         publisher.publishWith().topic("$delayed/soon/jobs").send();
 
-        Await.until("three warnings", () -> warnings.size() == 3);
+        Await.until("a warning", () -> !warnings.isEmpty());
         publisher.disconnect();
-        assertThat(String.join("\n", warnings))
-                .containsSubsequence("$queue/", "$exclusive/", "'$delayed/soon/jobs'");
+        assertThat(warnings).singleElement().asString().contains("'$delayed/soon/jobs'");
     }
 }

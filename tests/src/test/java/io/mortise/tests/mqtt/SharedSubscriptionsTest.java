@@ -66,6 +66,29 @@ class SharedSubscriptionsTest {
         }
     }
 
+    @Test
+    void theQueuePrefixIsTheGroupOfThatName(@TempDir Path data) throws Exception {
+        try (MqttBroker broker = MqttBroker.start(data)) {
+            Mqtt5BlockingClient first = connected(broker.mqttPort(), "first");
+            Mqtt5BlockingClient second = connected(broker.mqttPort(), "second");
+            try (Inbox one = inbox(first);
+                    Inbox two = inbox(second)) {
+                subscribe(first, "$queue/jobs/#", 1);
+                subscribe(second, "$share/$queue/jobs/#", 1);
+                publish(first, "jobs/a", 1, "1");
+                publish(first, "jobs/a", 1, "2");
+                assertThat(List.of(Clients.text(one.next()), Clients.text(two.next())))
+                        .containsExactlyInAnyOrder("1", "2");
+                first.unsubscribeWith().topicFilter("$queue/jobs/#").send();
+                publish(first, "jobs/a", 1, "3");
+                publish(first, "jobs/a", 1, "4");
+                assertThat(two.texts(2)).containsExactly("3", "4");
+            }
+            first.disconnect();
+            second.disconnect();
+        }
+    }
+
     private static void produce(MqttBroker broker, List<String> sent) {
         try (var producer =
                 new KafkaProducer<>(

@@ -121,6 +121,7 @@ public final class ClientRoutes {
                 subscription.filter().text(),
                 "QoS "
                         + subscription.maximumQos()
+                        + (subscription.exclusive() ? ", exclusive" : "")
                         + (subscription.noLocal() ? ", no local" : "")
                         + (subscription.retainAsPublished() ? ", retain as published" : ""));
     }

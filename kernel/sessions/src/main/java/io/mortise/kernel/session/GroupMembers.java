@@ -13,12 +13,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Counts the persistent sessions, connected or not, in each shared subscription group. Updated from
- * the session log. Thread-safe.
+ * Counts the persistent sessions, connected or not, in each shared subscription group, and keeps
+ * their exclusive claims. Updated from the session log. Thread-safe.
  */
 final class GroupMembers {
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
+    private final ExclusiveClaims claims = new ExclusiveClaims();
     private volatile Consumer<String> onEmpty = group -> {};
+
+    ExclusiveClaims claims() {
+        return claims;
+    }
 
     /**
      * Sets the callback for groups that become empty.
@@ -44,6 +49,9 @@ final class GroupMembers {
 
     /** Called when a session adds a subscription. */
     void joined(String session, Subscription subscription) {
+        if (subscription.exclusive()) {
+            claims.retain(session, subscription.filter());
+        }
         if (subscription.filter().shared()) {
             counts.merge(groupOf(session, subscription.filter()), 1, Integer::sum);
         }
@@ -51,6 +59,9 @@ final class GroupMembers {
 
     /** Called when a session removes a subscription. */
     void left(String session, Subscription subscription) {
+        if (subscription.exclusive()) {
+            claims.release(session, subscription.filter());
+        }
         if (subscription.filter().shared()) {
             String group = groupOf(session, subscription.filter());
             Integer left = counts.computeIfPresent(group, (g, n) -> n == 1 ? null : n - 1);

@@ -635,7 +635,17 @@ final class OnlineSession
     private void letGo() {
         if (closed && !lettingGo && inbound.underWay() == 0) {
             lettingGo = true;
-            publisher.settle(() -> journal.settle(() -> endListener.ended(this, how)));
+            publisher.settle(() -> journal.settle(this::ended));
         }
+    }
+
+    private void ended() {
+        releaseClaims();
+        endListener.ended(this, how);
+    }
+
+    /** Gives up this connection's references to exclusive claims. */
+    void releaseClaims() {
+        subscribing.releaseClaims();
     }
 }

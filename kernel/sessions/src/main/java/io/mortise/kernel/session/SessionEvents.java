@@ -253,8 +253,10 @@ final class SessionEvents implements StateCodec<StoredSession> {
             case SUBSCRIBED -> {
                 Subscription subscription = readSubscription(in);
                 String filter = subscription.filter().text();
-                if (session.subscriptions.put(filter, subscription) == null) {
-                    members.joined(key, subscription);
+                Subscription replaced = session.subscriptions.put(filter, subscription);
+                members.joined(key, subscription);
+                if (replaced != null) {
+                    members.left(key, replaced);
                 }
                 for (int i = in.readInt(); i > 0; i--) {
                     session.positions.put(readPartition(in), new Position(in.readLong()));
@@ -367,14 +369,15 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     /**
      * Returns true if the session must stay in memory: it is connected, or recovery, a partition
-     * that gets a leader, or a shared subscription group may look for it.
+     * that gets a leader, or a shared subscription group may look for it, or it has an exclusive
+     * claim.
      */
     @Override
     public boolean mustStayInMemory(StoredSession session) {
         return session.disconnectedAtMillis == StoredSession.CONNECTED
                 || !session.inbound.isEmpty()
                 || session.unsettled()
-                || session.shares();
+                || session.sharesOrClaims();
     }
 
     @Override

@@ -32,6 +32,9 @@ final class SessionFields {
      */
     private static final long IN_TRANSACTION = -2;
 
+    /** The flag of an exclusive subscription, in the byte that holds its retain handling. */
+    static final byte EXCLUSIVE = 0x40;
+
     private static final RetainHandling[] RETAIN_HANDLINGS = RetainHandling.values();
 
     static final PartitionKey NO_PARTITION = new PartitionKey(new TopicId(new UUID(0, 0)), 0);
@@ -120,17 +123,26 @@ final class SessionFields {
         writeText(out, subscription.filter().text());
         out.writeByte(subscription.maximumQos());
         out.writeBoolean(subscription.noLocal()).writeBoolean(subscription.retainAsPublished());
-        out.writeByte(subscription.retainHandling().ordinal()).writeInt(subscription.identifier());
+        out.writeByte(
+                subscription.retainHandling().ordinal()
+                        | (subscription.exclusive() ? EXCLUSIVE : 0));
+        out.writeInt(subscription.identifier());
     }
 
     static Subscription readSubscription(ByteBuf in) {
+        var filter = new AddressFilter(readText(in));
+        int qos = in.readByte();
+        boolean noLocal = in.readBoolean();
+        boolean retainAsPublished = in.readBoolean();
+        int handling = in.readByte();
         return new Subscription(
-                new AddressFilter(readText(in)),
-                in.readByte(),
-                in.readBoolean(),
-                in.readBoolean(),
-                RETAIN_HANDLINGS[in.readByte()],
-                in.readInt());
+                filter,
+                qos,
+                noLocal,
+                retainAsPublished,
+                RETAIN_HANDLINGS[handling & ~EXCLUSIVE],
+                in.readInt(),
+                (handling & EXCLUSIVE) != 0);
     }
 
     static void writePrincipal(ByteBuf out, Principal principal) {

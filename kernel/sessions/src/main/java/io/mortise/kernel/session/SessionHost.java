@@ -33,4 +33,10 @@ interface SessionHost {
 
     /** Returns the position tables that sessions share. */
     PositionTables tables();
+
+    /** Returns the claims of exclusive subscriptions. */
+    ExclusiveClaims claims();
+
+    /** Returns false while a part of the stored sessions is being reloaded. */
+    boolean allSessionsLoaded();
 }

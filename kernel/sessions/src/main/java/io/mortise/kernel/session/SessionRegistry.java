@@ -81,6 +81,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final ResumeThrottle throttle;
     private final RetainedTombstones cleared;
     private final SharedGroups groups;
+    private final ExclusiveClaims claims;
     private volatile boolean open;
     private final SessionGauges gauges;
     private final SubscriptionWarnings warnings = new SubscriptionWarnings();
@@ -120,6 +121,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         this.counters = new SessionCounters(metrics);
         StateCounters states = new StateCounters(metrics);
         GroupMembers members = new GroupMembers();
+        this.claims = members.claims();
         this.log =
                 new StateLog<>(
                         TopicNames.SESSIONS,
@@ -312,6 +314,16 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return unsettled;
     }
 
+    @Override
+    public ExclusiveClaims claims() {
+        return claims;
+    }
+
+    @Override
+    public boolean allSessionsLoaded() {
+        return log.readable();
+    }
+
     StateLog<StoredSession> log() {
         return log;
     }
@@ -442,6 +454,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         private void abandoned() {
             if (session != null) {
                 session.uncount();
+                session.releaseClaims();
             }
             if (stored) {
                 handOver();

@@ -104,6 +104,7 @@ final class SessionStateFormat {
         out.writeByte(
                 subscription.maximumQos()
                         | (subscription.noLocal() ? NO_LOCAL : 0)
+                        | (subscription.exclusive() ? SessionFields.EXCLUSIVE : 0)
                         | (subscription.retainAsPublished() ? RETAIN_AS_PUBLISHED : 0)
                         | (subscription.retainHandling().ordinal() << RETAIN_HANDLING_SHIFT));
         Varint.writeLong(out, subscription.identifier());
@@ -117,8 +118,9 @@ final class SessionStateFormat {
                 options & QOS_MASK,
                 (options & NO_LOCAL) != 0,
                 (options & RETAIN_AS_PUBLISHED) != 0,
-                RETAIN_HANDLINGS[options >> RETAIN_HANDLING_SHIFT],
-                readInt(in));
+                RETAIN_HANDLINGS[(options & ~SessionFields.EXCLUSIVE) >> RETAIN_HANDLING_SHIFT],
+                readInt(in),
+                (options & SessionFields.EXCLUSIVE) != 0);
     }
 
     private static void writeFinished(StoredSession session, ByteBuf out) {

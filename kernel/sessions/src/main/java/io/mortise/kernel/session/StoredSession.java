@@ -192,10 +192,10 @@ final class StoredSession extends IncrementalState {
         return false;
     }
 
-    /** Returns true if the session has a shared subscription. */
-    boolean shares() {
+    /** Returns true if the session has a shared or an exclusive subscription. */
+    boolean sharesOrClaims() {
         for (Subscription each : subscriptions.values()) {
-            if (each.filter().shared()) {
+            if (each.filter().shared() || each.exclusive()) {
                 return true;
             }
         }

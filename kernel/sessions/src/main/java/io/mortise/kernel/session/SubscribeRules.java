@@ -33,7 +33,12 @@ final class SubscribeRules {
                     Reason.INVALID_REQUEST,
                     "the filter has " + levels + " levels, more than " + AddressText.MAX_LEVELS);
         }
-        if (wildcard(filter.text()) || mayRead(who, delivery, filter.text())) {
+        if (subscription.exclusive() && subscription.filter().shared()) {
+            return new Refusal(Reason.INVALID_REQUEST, "a shared subscription cannot be exclusive");
+        }
+        // A claim keeps others out, so its filter must be allowed even if it has wildcards.
+        boolean checkedLater = wildcard(filter.text()) && !subscription.exclusive();
+        if (checkedLater || mayRead(who, delivery, filter.text())) {
             return null;
         }
         delivery.services()

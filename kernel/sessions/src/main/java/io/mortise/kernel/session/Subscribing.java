@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,7 +49,7 @@ final class Subscribing {
     private final Journal journal;
     private final UnsettledPositions unsettled;
     private final PositionTables tables;
-    private final SubscriptionWarnings warnings;
+    private final ExclusiveSubscriptions exclusive;
 
     /**
      * The subscriptions that an earlier connection stored and this one has not changed. Clients
@@ -77,8 +78,12 @@ final class Subscribing {
         this.journal = journal;
         this.unsettled = host.unsettled();
         this.tables = host.tables();
-        this.warnings = host.warnings();
+        this.exclusive = new ExclusiveSubscriptions(host, journal.key(), noted);
         noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
+    }
+
+    void releaseClaims() {
+        exclusive.close();
     }
 
     void subscribe(List<Subscription> asked, SubscribeCallback callback) {
@@ -89,16 +94,20 @@ final class Subscribing {
             Refusal refusal =
                     SubscribeRules.check(session, session.context().delivery, subscription);
             AddressFilter filter = subscription.filter();
-            if (refusal == null && !subscriptions.contains(filter) && !shared.contains(filter)) {
+            boolean isNew = !subscriptions.contains(filter) && !shared.contains(filter);
+            if (refusal == null && isNew) {
                 refusal = admit(filter, total);
-                total += refusal == null ? 1 : 0;
             }
+            if (refusal == null && subscription.exclusive()) {
+                refusal = exclusive.claim(filter);
+            }
+            total += refusal == null && isNew ? 1 : 0;
             refusals.add(refusal);
             if (refusal == null) {
                 granted.add(subscription);
-                warnings.granted(session.id(), filter.text());
             }
         }
+        dropReplacedByExclusive(granted);
         Confirmations all =
                 new Confirmations(
                         session.context().turn.loop(),
@@ -114,6 +123,22 @@ final class Subscribing {
                 share(subscription, all);
             } else {
                 subscribe(subscription, all);
+            }
+        }
+    }
+
+    /**
+     * Removes the subscriptions that a later exclusive one of the same request replaces. Applying
+     * them would end the claim that was just granted.
+     */
+    private static void dropReplacedByExclusive(List<Subscription> granted) {
+        Set<AddressFilter> claimed = new HashSet<>();
+        for (int i = granted.size() - 1; i >= 0; i--) {
+            Subscription subscription = granted.get(i);
+            if (subscription.exclusive()) {
+                claimed.add(subscription.filter());
+            } else if (claimed.contains(subscription.filter())) {
+                granted.remove(i);
             }
         }
     }
@@ -224,7 +249,9 @@ final class Subscribing {
             session.context().turn.loop().execute(() -> then.completed(null));
         } else {
             noted.remove(subscription.filter());
-            journal.note(SessionEvents.subscribed(subscription, from), then);
+            journal.note(
+                    SessionEvents.subscribed(subscription, from),
+                    subscription.exclusive() ? then : exclusive.end(subscription.filter(), then));
         }
     }
 
@@ -307,7 +334,9 @@ final class Subscribing {
                         failed -> callback.completed(existed, failed));
         for (AddressFilter filter : removed) {
             noteInFlight(filter);
-            journal.note(SessionEvents.unsubscribed(filter.text()), all::completed);
+            journal.note(
+                    SessionEvents.unsubscribed(filter.text()),
+                    exclusive.end(filter, all::completed));
         }
         places.forgetUnwanted();
     }

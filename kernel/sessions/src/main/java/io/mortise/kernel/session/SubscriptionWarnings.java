@@ -6,7 +6,6 @@ package io.mortise.kernel.session;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class SubscriptionWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionWarnings.class);
-    private static final List<String> EMQX_PREFIXES = List.of("$queue/", "$exclusive/");
     private static final String MIXED = "mixed";
 
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -30,21 +28,6 @@ final class SubscriptionWarnings {
                         + " the others. If that matters, use one subscription for both. Further"
                         + " such clients are not logged",
                     printable(clientId));
-        }
-    }
-
-    /** Called for each subscription that is granted. */
-    void granted(String clientId, String filter) {
-        for (String prefix : EMQX_PREFIXES) {
-            if (filter.startsWith(prefix) && logged.add(prefix)) {
-                LOG.warn(
-                        "Client '{}' subscribes to a filter that begins with {}. Unlike in EMQX,"
-                            + " that is a part of the topic name, so the client gets no messages of"
-                            + " the topic behind it. Use $share/GROUP/ instead. Further such"
-                            + " clients are not logged",
-                        printable(clientId),
-                        prefix);
-            }
         }
     }
 

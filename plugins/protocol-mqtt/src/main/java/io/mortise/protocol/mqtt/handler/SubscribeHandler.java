@@ -7,7 +7,6 @@ import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.SubAck;
 import io.mortise.protocol.mqtt.codec.Subscribe;
-import io.mortise.protocol.mqtt.codec.TopicSyntax;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.mapping.SubscriptionMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
@@ -26,7 +25,7 @@ final class SubscribeHandler {
         int identifier = (int) packet.properties().number(Property.SUBSCRIPTION_IDENTIFIER, 0);
         List<Subscription> asked = new ArrayList<>(packet.filters().size());
         for (io.mortise.protocol.mqtt.codec.Subscription wish : packet.filters()) {
-            if (wish.isNoLocal() && TopicSyntax.isShared(wish.filter())) { // [MQTT-3.8.3-4]
+            if (wish.isNoLocal() && SubscriptionMapping.isShared(wish)) { // [MQTT-3.8.3-4]
                 connection.disconnect(
                         ReasonCode.PROTOCOL_ERROR,
                         "No Local is not allowed on a Shared Subscription");

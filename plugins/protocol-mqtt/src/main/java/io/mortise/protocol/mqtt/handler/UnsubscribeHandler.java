@@ -7,6 +7,7 @@ import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.UnsubAck;
 import io.mortise.protocol.mqtt.codec.Unsubscribe;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
+import io.mortise.protocol.mqtt.mapping.RequestedFilter;
 import io.mortise.protocol.mqtt.mapping.SubscriptionMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.spi.Refusal;
@@ -23,8 +24,9 @@ final class UnsubscribeHandler {
     void onUnsubscribe(ClientConnection connection, Unsubscribe packet) {
         List<AddressFilter> asked = new ArrayList<>(packet.filters().size());
         for (String filter : packet.filters()) {
-            if (SubscriptionMapping.fault(filter) == null) {
-                asked.add(new AddressFilter(filter));
+            RequestedFilter requested = RequestedFilter.parse(filter);
+            if (requested != null) {
+                asked.add(requested.filter());
             }
         }
         if (asked.isEmpty()) {

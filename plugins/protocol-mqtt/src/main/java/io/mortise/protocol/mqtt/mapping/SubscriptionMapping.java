@@ -5,10 +5,11 @@ package io.mortise.protocol.mqtt.mapping;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.Subscription;
 import io.mortise.protocol.mqtt.codec.TopicSyntax;
-import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription.RetainHandling;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /** Converts MQTT subscriptions to broker subscriptions. */
 public final class SubscriptionMapping {
@@ -18,18 +19,24 @@ public final class SubscriptionMapping {
 
     /** Returns the reason code that rejects an invalid filter, or null if the filter is valid. */
     public static @Nullable ReasonCode fault(String filter) {
-        return AddressFilter.fault(filter) == null ? null : ReasonCode.TOPIC_FILTER_INVALID;
+        return RequestedFilter.parse(filter) != null ? null : ReasonCode.TOPIC_FILTER_INVALID;
     }
 
     /**
      * Returns the granted QoS. Shared subscriptions get at most QoS 1, as MQTT 5.0, 4.8.2 permits.
      */
     public static int grantedQos(Subscription wish) {
-        return TopicSyntax.isShared(wish.filter()) ? Math.min(wish.qos(), 1) : wish.qos();
+        return isShared(wish) ? Math.min(wish.qos(), 1) : wish.qos();
+    }
+
+    /** Returns true for a Shared Subscription, even if its filter is malformed. */
+    public static boolean isShared(Subscription wish) {
+        return TopicSyntax.isShared(wish.filter())
+                || wish.filter().startsWith(RequestedFilter.QUEUE);
     }
 
     /**
-     * Converts a subscription.
+     * Converts a subscription whose filter has no {@link #fault}.
      *
      * @param identifier the Subscription Identifier, or 0 if there is none
      * @param bridge true for a 3.1 or 3.1.1 bridge, which cannot request No Local and Retain As
@@ -37,12 +44,14 @@ public final class SubscriptionMapping {
      */
     public static io.mortise.spi.broker.Subscription of(
             Subscription wish, int identifier, boolean bridge) {
+        RequestedFilter requested = Objects.requireNonNull(RequestedFilter.parse(wish.filter()));
         return new io.mortise.spi.broker.Subscription(
-                new AddressFilter(wish.filter()),
+                requested.filter(),
                 grantedQos(wish),
-                wish.isNoLocal() || (bridge && !TopicSyntax.isShared(wish.filter())),
+                wish.isNoLocal() || (bridge && !isShared(wish)),
                 wish.isRetainAsPublished() || bridge,
                 RETAIN_HANDLING[wish.retainHandling()],
-                identifier);
+                identifier,
+                requested.exclusive());
     }
 }

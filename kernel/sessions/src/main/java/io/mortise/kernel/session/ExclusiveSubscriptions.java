@@ -1,0 +1,82 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.session;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Subscription;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One connection's references to {@link ExclusiveClaims}. A reference is given up only when the
+ * change that ends it is durable, so that a crash cannot restore a claim that another session has
+ * taken. Confined to the session's event loop.
+ */
+final class ExclusiveSubscriptions {
+    private final SessionHost host;
+    private final String session;
+    private final Set<AddressFilter> current = HashSet.newHashSet(0);
+
+    /**
+     * Takes over the claims of a stored session.
+     *
+     * @param session the session's key in the session log
+     */
+    ExclusiveSubscriptions(SessionHost host, String session, List<Subscription> restored) {
+        this.host = host;
+        this.session = session;
+        for (Subscription subscription : restored) {
+            if (subscription.exclusive()) {
+                current.add(subscription.filter());
+                host.claims().retain(session, subscription.filter());
+            }
+        }
+    }
+
+    /** Claims a filter. Returns null if the session has the claim now, otherwise the refusal. */
+    @Nullable Refusal claim(AddressFilter filter) {
+        if (current.contains(filter)) {
+            return null;
+        }
+        if (!host.allSessionsLoaded()) {
+            return new Refusal(
+                    Reason.NOT_READY,
+                    "exclusive subscriptions are unavailable while sessions are being recovered");
+        }
+        if (!host.claims().tryRetain(session, filter)) {
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    "another session has an exclusive subscription to '" + filter + "'");
+        }
+        current.add(filter);
+        return null;
+    }
+
+    /**
+     * Ends the claim on a filter, if there is one.
+     *
+     * @return a confirmation for the journal, which releases the claim and then calls {@code then}
+     */
+    Journal.Confirmation end(AddressFilter filter, Journal.Confirmation then) {
+        if (!current.remove(filter)) {
+            return then;
+        }
+        return refusal -> {
+            host.claims().release(session, filter);
+            then.completed(refusal);
+        };
+    }
+
+    /** Gives up all references when the connection has ended. A stored session keeps its own. */
+    void close() {
+        current.forEach(filter -> host.claims().release(session, filter));
+        current.clear();
+    }
+}

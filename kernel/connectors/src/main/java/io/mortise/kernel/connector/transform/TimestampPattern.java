@@ -9,6 +9,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.List;
@@ -130,7 +131,8 @@ final class TimestampPattern {
 
     /** Formats a time in UTC. A fraction has at least three digits. */
     String format(Instant time) {
-        String nanos = Integer.toString(1_000_000_000 + time.getNano()).substring(1);
+        String nanos =
+                Integer.toString(1_000_000_000 + time.get(ChronoField.NANO_OF_SECOND)).substring(1);
         return printer.format(Date.from(time))
                 .replace(
                         FRACTION_MARK,

@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -42,7 +44,7 @@ final class GrowthTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     @TempDir private Path folder;
     private BrokerProcess broker;
@@ -105,6 +107,55 @@ final class GrowthTest {
                         assertThat(device.receive().getInt()).isEqualTo(i);
                     }
                 });
+    }
+
+    /** The fleet stays connected, as after a failover, while other devices keep publishing. */
+    @Test
+    void aFleetThatReturnsAtOnceIsNotRefused() throws Exception {
+        int topics = DEEP ? 1_000 : 50;
+        int sessions = DEEP ? 10_000 : 500;
+        inParallel("topics", topics, 20, i -> publish("site" + i + "/created", i));
+        inParallel(
+                "sessions",
+                sessions,
+                200,
+                i -> {
+                    try (var device = new DeviceClient(broker.mqttPort(), "device-" + i, true)) {
+                        device.subscribe("+/device" + i + "/#", 1);
+                    }
+                });
+        inParallel(
+                "messages",
+                sessions,
+                20,
+                i -> publish("site" + i % topics + "/device" + i + "/x", i));
+        restart();
+
+        Queue<DeviceClient> fleet = new ConcurrentLinkedQueue<>();
+        Future<?> traffic =
+                threads.submit(
+                        () -> {
+                            for (int i = 0; fleet.size() < sessions; i++) {
+                                publish("site" + i % topics + "/other" + i % sessions, i);
+                            }
+                            return null;
+                        });
+        try {
+            inParallel(
+                    "returning fleet",
+                    sessions,
+                    sessions,
+                    i -> {
+                        var device = new DeviceClient(broker.mqttPort(), "device-" + i, true);
+                        assertThat(device.receive().getInt()).isEqualTo(i);
+                        fleet.add(device);
+                    });
+            traffic.get();
+        } finally {
+            for (DeviceClient device : fleet) {
+                device.close();
+            }
+        }
     }
 
     @Test

@@ -20,8 +20,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Passes the addresses of the records in fetched batches to a {@link BlockBuilder}, in the form
- * that subscribers see. Unreadable batches are skipped. Not thread-safe; may block.
+ * Passes the addresses of the records in fetched batches to a {@link Visitor}, in the form that
+ * subscribers see. Unreadable batches are skipped. Not thread-safe; may block.
  */
 final class AddressScan {
     private static final int MAX_DECOMPRESSED = 64 << 20;
@@ -34,14 +34,22 @@ final class AddressScan {
             new Decompressor(UnpooledByteBufAllocator.DEFAULT, MAX_DECOMPRESSED);
     private byte[] loaded = {};
 
+    /** Receives the records in offset order. */
+    interface Visitor {
+        /** Receives a record. The address array is borrowed. */
+        void add(long offset, byte[] address, int length);
+
+        /** Receives a transaction marker. */
+        void addMarker(long offset);
+    }
+
     AddressScan(Topic topic) {
         this.topicName = topic.name().getBytes(UTF_8);
         this.catchAll = TopicNames.keyIsAddress(topic.name());
     }
 
-    /** Adds the records from {@code from} to {@code end} (exclusive) to the builder. */
-    void show(FetchedBatches batches, long from, long end, BlockBuilder builder)
-            throws IOException {
+    /** Adds the records from {@code from} to {@code end} (exclusive) to the visitor. */
+    void show(FetchedBatches batches, long from, long end, Visitor visitor) throws IOException {
         for (FetchedBatches.Part part : batches.parts()) {
             ByteBuf bytes =
                     switch (part) {
@@ -51,18 +59,18 @@ final class AddressScan {
             int index = bytes.readerIndex();
             while (index < bytes.writerIndex()) {
                 if (!BatchFormat.control(bytes, index)) {
-                    batch(bytes, index, from, end, builder);
+                    batch(bytes, index, from, end, visitor);
                 } else {
-                    marker(BatchFormat.baseOffset(bytes, index), from, end, builder);
+                    marker(BatchFormat.baseOffset(bytes, index), from, end, visitor);
                 }
                 index += BatchFormat.sizeBytes(bytes, index);
             }
         }
     }
 
-    private static void marker(long offset, long from, long end, BlockBuilder builder) {
+    private static void marker(long offset, long from, long end, Visitor visitor) {
         if (offset >= from && offset < end) {
-            builder.addMarker(offset);
+            visitor.addMarker(offset);
         }
     }
 
@@ -80,21 +88,21 @@ final class AddressScan {
         return Unpooled.wrappedBuffer(loaded, 0, region.length());
     }
 
-    private void batch(ByteBuf bytes, int index, long from, long end, BlockBuilder builder) {
+    private void batch(ByteBuf bytes, int index, long from, long end, Visitor visitor) {
         if (BatchFormat.compression(bytes, index) == 0) {
             cursor.reset(bytes, index);
-            records(from, end, builder);
+            records(from, end, visitor);
             return;
         }
         ByteBuf records = decompressor.decompress(bytes, index);
         if (records != null) {
             cursor.reset(bytes, index, records, records.readerIndex(), records.writerIndex());
-            records(from, end, builder);
+            records(from, end, visitor);
             records.release();
         }
     }
 
-    private void records(long from, long end, BlockBuilder builder) {
+    private void records(long from, long end, Visitor visitor) {
         while (cursor.next() && cursor.offset() < end) {
             if (cursor.offset() >= from) {
                 address.set(
@@ -103,7 +111,7 @@ final class AddressScan {
                         cursor.buffer(),
                         cursor.keyIndex(),
                         cursor.keyLength());
-                builder.add(cursor.offset(), address.bytes(), address.length());
+                visitor.add(cursor.offset(), address.bytes(), address.length());
             }
         }
         cursor.clear();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /** Builds a new {@link Block} or extends an existing one. Not thread-safe. */
-final class BlockBuilder {
+final class BlockBuilder implements AddressScan.Visitor {
     private static final int FEW = 1024;
 
     private final long from;
@@ -39,14 +39,15 @@ final class BlockBuilder {
         places = known == null ? null : Arrays.copyOf(known, room);
     }
 
-    /** Appends a record. The address array is borrowed. */
-    void add(long offset, byte[] address, int length) {
+    @Override
+    public void add(long offset, byte[] address, int length) {
         Fingerprint.of(address, length, hashes);
         add(offset);
     }
 
     /** Appends a transaction marker; see {@link Query#MARKERS}. */
-    void addMarker(long offset) {
+    @Override
+    public void addMarker(long offset) {
         Arrays.fill(hashes, Fingerprint.NONE);
         add(offset);
     }

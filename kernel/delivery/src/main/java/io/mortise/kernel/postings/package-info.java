@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * An index of the addresses in a partition, which lets a reader with address filters skip records
- * that cannot match. It is built from the log on demand, and may be dropped at any time.
+ * that cannot match, and an index of the partitions that have an address level. Both are built from
+ * the log on demand, and may be dropped at any time.
  *
  * <p>Imports {@code directory}, {@code record}, {@code routing}.
  *

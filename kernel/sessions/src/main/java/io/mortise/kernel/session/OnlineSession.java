@@ -298,7 +298,7 @@ final class OnlineSession
             }
         }
         countSubscriptions();
-        places.takeUp(host.tables().newest(tenant()));
+        places.takeUp(host.tables().newest(tenant()), host.recentLevels(tenant()));
         noted.takeUp(resumed);
         proceed();
     }

@@ -9,10 +9,13 @@ import io.mortise.kernel.delivery.feed.Feed;
 import io.mortise.kernel.delivery.feed.Feeds;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.postings.LevelIndex;
+import io.mortise.kernel.postings.LevelIndex.Span;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,8 +106,12 @@ final class ReadingPlaces {
 
     // Resuming.
 
-    /** Resumes reading every partition at the session's saved position. */
-    void takeUp(PositionTable newest) {
+    /**
+     * Resumes reading every partition at the session's saved position.
+     *
+     * @param index rules out partitions that have no message for the session; may be null
+     */
+    void takeUp(PositionTable newest, @Nullable LevelIndex index) {
         PositionTable table = resumed.takeTable();
         Set<PartitionKey> partitions;
         if (subscriptions.coversManyTopics()) {
@@ -113,15 +120,48 @@ final class ReadingPlaces {
         } else {
             partitions = subscriptions.partitions();
         }
+        List<Feed> searched = new ArrayList<>();
+        List<Span> spans = new ArrayList<>();
         for (PartitionKey partition : partitions) {
             Feed feed = session.context().delivery.feeds().of(partition);
             LogPosition position = saved.in(partition, table);
-            if (feed != null) {
-                resume(feed, place(feed, position));
-            } else if (position != null) {
-                saved.explicit().put(partition, position);
+            if (feed == null) {
+                if (position != null) {
+                    saved.explicit().put(partition, position);
+                }
+                continue;
+            }
+            LogPosition place = place(feed, position);
+            if (index != null && maySkip(feed, place)) {
+                searched.add(feed);
+                spans.add(new Span(feed.partition(), place.offset(), feed.committed()));
+            } else {
+                resume(feed, place);
             }
         }
+        if (index != null) {
+            BitSet unmatched =
+                    index.unmatched(
+                            subscriptions.all().stream().map(it -> it.filter()).toList(), spans);
+            for (int i = 0; i < spans.size(); i++) {
+                Feed feed = searched.get(i);
+                resume(
+                        feed,
+                        unmatched.get(i) ? feed.position() : LogPosition.at(spans.get(i).from()));
+            }
+        }
+    }
+
+    /**
+     * Returns true if the session can move up to the feed, provided that no record in between
+     * matches. Records that retention has deleted need a reader, which counts them.
+     */
+    private boolean maySkip(Feed feed, LogPosition place) {
+        return place.offset() < feed.committed()
+                && place.offset() >= feed.partition().logStartOffset()
+                && !place.inTransaction()
+                && !feed.inTransaction()
+                && resumed.finished(feed.key()).isEmpty();
     }
 
     /**

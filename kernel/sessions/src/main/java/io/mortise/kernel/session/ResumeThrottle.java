@@ -3,6 +3,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.postings.LevelIndex;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
@@ -14,14 +15,18 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Limits how many sessions with filters over many partitions resume concurrently. Such a session
  * needs a reader for each changed partition until it has searched that partition, so many clients
- * reconnecting together would exhaust the heap. Thread-safe.
+ * reconnecting together would exhaust the heap. Sessions that have to wait share a {@link
+ * ResumeSearch}, after which most of them read so few partitions that they need no permit.
+ * Thread-safe.
  */
 final class ResumeThrottle {
     /**
@@ -46,14 +51,23 @@ final class ResumeThrottle {
                     "too many sessions with filters over many topics are resuming; connect again");
 
     private final DeliveryServices services;
+    private final PositionTables tables;
+    private final Map<TenantId, ResumeSearch> searches = new ConcurrentHashMap<>();
 
     // Guarded by this.
     private final SequencedSet<Permit> waiting = new LinkedHashSet<>();
     private final SequencedSet<Permit> held = new LinkedHashSet<>();
     private long heldPartitions;
 
-    ResumeThrottle(DeliveryServices services) {
+    ResumeThrottle(DeliveryServices services, PositionTables tables) {
         this.services = services;
+        this.tables = tables;
+    }
+
+    /** Returns the index of the tenant's recent records, or null if no sessions had to wait. */
+    @Nullable LevelIndex index(TenantId tenant) {
+        ResumeSearch search = searches.get(tenant);
+        return search == null ? null : search.index();
     }
 
     /**
@@ -73,7 +87,39 @@ final class ResumeThrottle {
             waiting.add(permit);
         }
         advance();
+        synchronized (this) {
+            if (waiting.contains(permit) && session.hasImplicitPositions()) {
+                permit.search =
+                        searches.computeIfAbsent(
+                                        tenant, _ -> new ResumeSearch(tenant, services, tables))
+                                .request(session, left -> searched(permit, left));
+            }
+        }
         return permit;
+    }
+
+    /** Lowers a waiting session's demand to the partitions that the search has left for it. */
+    private void searched(Permit permit, int partitions) {
+        boolean free = partitions <= PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE;
+        synchronized (this) {
+            if (!waiting.contains(permit)) {
+                return;
+            }
+            permit.partitions = Math.min(permit.partitions, partitions);
+            if (free) {
+                waiting.remove(permit);
+            }
+        }
+        if (free) {
+            permit.callback.accept(null);
+        } else {
+            advance();
+        }
+    }
+
+    /** Frees the indexes that are no longer used. */
+    void tidy() {
+        searches.values().removeIf(ResumeSearch::isIdle);
     }
 
     /** Returns an upper bound for the partitions in which a session may be behind. */
@@ -113,12 +159,13 @@ final class ResumeThrottle {
                 refused.add(waiting.removeFirst());
             }
         }
-        granted.forEach(permit -> permit.callback.accept(null));
-        refused.forEach(permit -> permit.callback.accept(BUSY));
+        granted.forEach(permit -> permit.decide(null));
+        refused.forEach(permit -> permit.decide(BUSY));
     }
 
     private final class Permit implements Registration {
-        final int partitions;
+        int partitions;
+        volatile ResumeSearch.@Nullable Request search;
         final Consumer<@Nullable Refusal> callback;
 
         /**
@@ -129,6 +176,14 @@ final class ResumeThrottle {
         Permit(int partitions, Consumer<@Nullable Refusal> callback) {
             this.partitions = partitions;
             this.callback = callback;
+        }
+
+        void decide(@Nullable Refusal refusal) {
+            ResumeSearch.Request request = search;
+            if (request != null) {
+                request.cancel();
+            }
+            callback.accept(refusal);
         }
 
         @Override

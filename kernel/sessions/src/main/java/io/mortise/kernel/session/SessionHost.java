@@ -4,7 +4,11 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.publish.RetainedSink;
+import io.mortise.kernel.postings.LevelIndex;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Messages;
+
+import org.jspecify.annotations.Nullable;
 
 /** The services that the registry provides to a session. */
 interface SessionHost {
@@ -33,6 +37,9 @@ interface SessionHost {
 
     /** Returns the position tables that sessions share. */
     PositionTables tables();
+
+    /** Returns the index that sessions share while many return at once, and otherwise null. */
+    @Nullable LevelIndex recentLevels(TenantId tenant);
 
     /** Returns the claims of exclusive subscriptions. */
     ExclusiveClaims claims();

@@ -12,6 +12,7 @@ import io.mortise.kernel.delivery.loop.LoopContexts;
 import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.delivery.publish.PublishRules;
 import io.mortise.kernel.delivery.publish.RetainedSink;
+import io.mortise.kernel.postings.LevelIndex;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.session.OfflineSessions.WillPublisher;
@@ -131,7 +132,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         space == null ? null : new StateIndex(space));
         this.retained = new RetainedStore(services, states);
         this.tables = new PositionTables(services, states);
-        this.throttle = new ResumeThrottle(services);
+        this.throttle = new ResumeThrottle(services, tables);
         this.gauges = new SessionGauges(metrics, log, retained);
         this.marks = new ExactlyOnceMarks(services, states);
         this.contexts = new LoopContexts(services, retained, marks);
@@ -198,6 +199,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         log.tidy();
         retained.log().tidy();
         marks.log().tidy();
+        throttle.tidy();
     }
 
     @Override
@@ -272,6 +274,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     @Override
     public PositionTables tables() {
         return tables;
+    }
+
+    @Override
+    public @Nullable LevelIndex recentLevels(TenantId tenant) {
+        return throttle.index(tenant);
     }
 
     @Override

@@ -8,7 +8,7 @@
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code
  * delivery.lookup}, {@code delivery.loop}, {@code delivery.message}, {@code delivery.publish},
- * {@code queue}, {@code record}, {@code routing}, {@code state}, {@code timer}.
+ * {@code postings}, {@code queue}, {@code record}, {@code routing}, {@code state}, {@code timer}.
  *
  * <ul>
  *   <li>State confirmed by a CONNACK, SUBACK, PUBREC or PUBACK survives a crash ({@code

@@ -116,14 +116,19 @@ class SessionLimitsTest {
         assertThat(world.connected("s32", false, 3600, 1).session().present()).isTrue();
     }
 
-    /** Reconnects wildcard sessions without starting their delivery. */
+    /** Reconnects sessions with messages in every partition, without starting their delivery. */
     private List<Client> returnTogether(int atOnce, int sessions) {
         for (int i = 0; i < sessions; i++) {
             Client client = world.connected("s" + i, false, 3600, 1);
-            client.subscribe("+/" + i, 1);
+            client.subscribe("+/+", 1);
             client.close(End.NORMAL);
         }
         world.topics.add("t", ResumeThrottle.MAX_PARTITIONS / atOnce);
+        world.run(100);
+        Client publisher = world.connected("p");
+        for (int i = 0; i < 10_000; i++) {
+            publisher.publish("t/" + i, "", 0);
+        }
         world.run(100);
         List<Client> clients =
                 IntStream.range(0, sessions)

@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
@@ -53,8 +54,11 @@ public final class LevelIndex {
     /** The sorted numbers of the ranges that have each key. */
     private final IntObjectMap<int[]> rangesByKey = new IntObjectHashMap<>();
 
+    /** The partition of each range, by its number. */
+    private final List<Partition> partitions = new ArrayList<>();
+
     private int entries;
-    private int rangeCount;
+    private int version;
 
     /** The offsets of a partition from {@code from} to {@code end} (exclusive). */
     public record Span(Partition partition, long from, long end) {}
@@ -107,7 +111,9 @@ public final class LevelIndex {
         Range range = ranges.get(span.partition);
         int leaderEpoch = span.partition.leaderEpoch();
         if (range == null || range.leaderEpoch != leaderEpoch) {
-            range = new Range(rangeCount++, leaderEpoch, span.from);
+            version += range == null ? 0 : 1;
+            range = new Range(partitions.size(), leaderEpoch, span.from);
+            partitions.add(span.partition);
             ranges.put(span.partition, range);
         }
         return range;
@@ -139,13 +145,24 @@ public final class LevelIndex {
         }
         if (range.end < span.end) {
             if (!canCover(new Span(span.partition, range.end, span.end))) {
-                range.from = range.end = Math.max(range.end, span.from);
+                restart(range, Math.max(range.end, span.from));
             }
             return new Scan(range, new Span(span.partition, range.end, span.end));
         }
         return span.from < range.from && span.from >= range.floor
                 ? new Scan(range, new Span(span.partition, span.from, range.from))
                 : null;
+    }
+
+    private void restart(Range range, long offset) {
+        range.from = offset;
+        range.end = offset;
+        version++;
+    }
+
+    /** Returns a number that changes when a span that was covered may no longer be. */
+    public synchronized int version() {
+        return version;
     }
 
     /** Adds the keys of a span that overlaps or touches its range. */
@@ -173,32 +190,17 @@ public final class LevelIndex {
         return numbers == null ? NONE : numbers;
     }
 
-    /** Returns the number of indexed partitions in which one of the filters may match. */
-    public synchronized int countMatching(List<AddressFilter> filters) {
-        return matchingRanges(filters).cardinality();
-    }
-
     /**
-     * Returns the indexes of the spans in which none of the filters can match. Records that were
-     * appended after a span's range are indexed first, if they are in memory.
+     * Like {@link #covers}, but first indexes the records after the range if they are in memory.
+     * Does not block.
      */
-    public synchronized BitSet unmatched(List<AddressFilter> filters, List<Span> spans) {
-        int[] numbers = new int[spans.size()];
-        for (int i = 0; i < numbers.length; i++) {
-            Span span = spans.get(i);
-            Range range = range(span);
-            // Exceeds the limit, so that a search that has found a span covered stays right.
-            if (range.from <= span.from && range.end < span.end && entries < 2 * MAX_ENTRIES) {
-                addFromMemory(range, span);
-            }
-            numbers[i] = range.from <= span.from && range.end >= span.end ? range.number : -1;
+    public synchronized boolean coverFromMemory(Span span) {
+        Range range = range(span);
+        // Exceeds the limit, so that a span that a search has found covered can stay so.
+        if (range.from <= span.from && range.end < span.end && entries < 2 * MAX_ENTRIES) {
+            addFromMemory(range, span);
         }
-        BitSet matching = matchingRanges(filters);
-        BitSet unmatched = new BitSet(numbers.length);
-        for (int i = 0; i < numbers.length; i++) {
-            unmatched.set(i, numbers[i] >= 0 && !matching.get(numbers[i]));
-        }
-        return unmatched;
+        return covers(span);
     }
 
     private void addFromMemory(Range range, Span span) {
@@ -215,13 +217,14 @@ public final class LevelIndex {
         }
     }
 
-    private BitSet matchingRanges(List<AddressFilter> filters) {
+    /** Returns the partitions in whose indexed records one of the filters may match. */
+    public synchronized List<Partition> matching(List<AddressFilter> filters) {
         BitSet matching = new BitSet();
         Arrays.stream(rangesOf(LevelKeys.MARKER)).forEach(matching::set);
         for (AddressFilter filter : filters) {
             int[] keys = LevelKeys.of(filter);
             if (keys.length == 0) {
-                matching.set(0, rangeCount);
+                matching.set(0, partitions.size());
                 break;
             }
             int[] fewest = rangesOf(keys[0]);
@@ -235,7 +238,7 @@ public final class LevelIndex {
                 }
             }
         }
-        return matching;
+        return matching.stream().mapToObj(partitions::get).toList();
     }
 
     /** Reads one span in steps, and then adds it to its range. */
@@ -298,7 +301,7 @@ public final class LevelIndex {
                 } else {
                     range.floor = span.end;
                     if (range.end < span.end) {
-                        range.from = range.end = span.end;
+                        restart(range, span.end);
                     }
                 }
             }

@@ -6,9 +6,14 @@ import io.mortise.kernel.delivery.feed.DeliveryLoop;
 import io.mortise.kernel.delivery.feed.Feed;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.postings.LevelIndex;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Topic;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,6 +33,7 @@ final class ChangedPartitions {
 
     private long tableId = -1;
     private int feedsVersion;
+    private @Nullable IndexedPartitions indexed;
 
     private ChangedPartitions(DeliveryLoop delivery) {
         this.delivery = delivery;
@@ -42,13 +48,41 @@ final class ChangedPartitions {
      * the table has a feed, and both the feed and the log end at the table's offset.
      */
     Set<PartitionKey> since(PositionTable table) {
+        update(table);
+        return new LinkedHashSet<>(changed);
+    }
+
+    /**
+     * Returns a new set of the partitions that may have a message for the filters after a table.
+     * Every other partition has a feed at the end of its log, and no such message before it.
+     *
+     * @param newest the table that {@link #since} is called with
+     */
+    Set<PartitionKey> matchingSince(
+            PositionTable table,
+            List<AddressFilter> filters,
+            LevelIndex index,
+            PositionTable newest) {
+        update(newest);
+        if (indexed == null || !indexed.isValidFor(index)) {
+            indexed =
+                    new IndexedPartitions(
+                            delivery, index, feed -> feed.onNextAdvance(advanced::add));
+        }
+        return indexed.toExamine(index, table, filters);
+    }
+
+    private void update(PositionTable table) {
         if (table.id() != tableId || delivery.feeds().version() != feedsVersion) {
             compareAll(table);
         }
         while (!advanced.isEmpty()) {
-            compare(advanced.remove(), table);
+            PartitionKey partition = advanced.remove();
+            compare(partition, table);
+            if (indexed != null) {
+                indexed.advanced(partition);
+            }
         }
-        return new LinkedHashSet<>(changed);
     }
 
     private void compareAll(PositionTable table) {
@@ -56,6 +90,7 @@ final class ChangedPartitions {
         feedsVersion = delivery.feeds().version();
         changed.clear();
         advanced.clear();
+        indexed = null;
         for (Topic topic : delivery.services().topics().all(delivery.tenant())) {
             for (int i = 0, count = topic.internal() ? 0 : topic.partitionCount(); i < count; i++) {
                 compare(new PartitionKey(topic.id(), i), table);

@@ -11,12 +11,15 @@ import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.postings.LevelIndex;
 import io.mortise.kernel.postings.LevelIndex.Span;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Subscription;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,48 +117,58 @@ final class ReadingPlaces {
     void takeUp(PositionTable newest, @Nullable LevelIndex index) {
         PositionTable table = resumed.takeTable();
         Set<PartitionKey> partitions;
-        if (subscriptions.coversManyTopics()) {
+        if (!subscriptions.coversManyTopics()) {
+            partitions = subscriptions.partitions();
+        } else if (index == null) {
             partitions = possiblyDifferentFrom(newest);
             newest.addDifferences(table, partitions);
         } else {
-            partitions = subscriptions.partitions();
+            partitions =
+                    ChangedPartitions.of(session.context().delivery)
+                            .matchingSince(table, filters(), index, newest);
+            partitions.addAll(saved.explicit().keySet());
+            partitions.addAll(resumed.partitionsWithFinished());
         }
-        List<Feed> searched = new ArrayList<>();
-        List<Span> spans = new ArrayList<>();
+        Map<Feed, LogPosition> places = new LinkedHashMap<>();
         for (PartitionKey partition : partitions) {
             Feed feed = session.context().delivery.feeds().of(partition);
             LogPosition position = saved.in(partition, table);
-            if (feed == null) {
-                if (position != null) {
-                    saved.explicit().put(partition, position);
-                }
-                continue;
-            }
-            LogPosition place = place(feed, position);
-            if (index != null && maySkip(feed, place)) {
-                searched.add(feed);
-                spans.add(new Span(feed.partition(), place.offset(), feed.committed()));
-            } else {
-                resume(feed, place);
+            if (feed != null) {
+                places.put(feed, place(feed, position));
+            } else if (position != null) {
+                saved.explicit().put(partition, position);
             }
         }
         if (index != null) {
-            BitSet unmatched =
-                    index.unmatched(
-                            subscriptions.all().stream().map(it -> it.filter()).toList(), spans);
-            for (int i = 0; i < spans.size(); i++) {
-                Feed feed = searched.get(i);
-                resume(
-                        feed,
-                        unmatched.get(i) ? feed.position() : LogPosition.at(spans.get(i).from()));
+            skipUnmatched(places, index);
+        }
+        places.forEach(this::resume);
+    }
+
+    private List<AddressFilter> filters() {
+        return subscriptions.all().stream().map(Subscription::filter).toList();
+    }
+
+    /** Moves each position up to its feed if the index shows that nothing in between matches. */
+    private void skipUnmatched(Map<Feed, LogPosition> places, LevelIndex index) {
+        List<Feed> covered = new ArrayList<>();
+        places.forEach(
+                (feed, place) -> {
+                    if (maySkip(feed, place)
+                            && index.coverFromMemory(
+                                    new Span(feed.partition(), place.offset(), feed.committed()))) {
+                        covered.add(feed);
+                    }
+                });
+        Set<Partition> matching = new HashSet<>(index.matching(filters()));
+        for (Feed feed : covered) {
+            if (!matching.contains(feed.partition())) {
+                places.put(feed, feed.position());
             }
         }
     }
 
-    /**
-     * Returns true if the session can move up to the feed, provided that no record in between
-     * matches. Records that retention has deleted need a reader, which counts them.
-     */
+    /** Records that retention has deleted need a reader, which counts them. */
     private boolean maySkip(Feed feed, LogPosition place) {
         return place.offset() < feed.committed()
                 && place.offset() >= feed.partition().logStartOffset()

@@ -234,7 +234,7 @@ final class ResumeSearch {
                                                     < table.offsets(it.getKey().topic())
                                                             .of(it.getKey().index()))
                             .count();
-            request.callback.accept(uncovered + index.countMatching(filters) + (int) beforeTable);
+            request.callback.accept(uncovered + index.matching(filters).size() + (int) beforeTable);
         }
     }
 }

@@ -154,5 +154,7 @@ plugins:
 #    maxInboundTopicAliases: 64      # topic aliases that a client may set
 #    maxOutboundTopicAliases: 64     # and that its deliveries use, if it accepts them
 #    responseInformation: "responses/{client_id}" # told to clients that ask where their response topics begin
+#    sharedStrategy: round_robin     # for shared subscriptions; or sticky, hash_clientid, hash_topic
+#    sharedGroupStrategies: "billing=hash_clientid, standby=sticky"
 #  tracing-otlp:                     # spans for OpenTelemetry; runs only where this is here: docs/administration/tracing.md
 #    endpoint: http://collector:4318

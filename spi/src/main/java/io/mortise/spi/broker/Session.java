@@ -20,6 +20,14 @@ public interface Session {
     boolean present();
 
     /**
+     * Sets the strategies of shared subscriptions. Call it before {@link #start}, with the same
+     * value for all sessions: a group follows the member that joined last, and {@link
+     * ShareStrategy#HASH_CLIENT_ID} makes publishing sessions store their client id in each record.
+     * Without this call, {@link ShareStrategies#DEFAULT} applies.
+     */
+    default void useStrategies(ShareStrategies strategies) {}
+
+    /**
      * Starts delivery. Deliveries that were still in flight are repeated first, through {@link
      * Receiver#deliver} with the duplicate flag and through {@link Receiver#release}. The backlog
      * follows, and then new messages. Call this once, after the connection has been confirmed to

@@ -4,8 +4,10 @@ package io.mortise.tests.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.protocol.mqtt.codec.Acknowledgement;
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.Publish;
+import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.tests.process.BrokerProcess;
 
 import org.junit.jupiter.api.Test;
@@ -101,6 +103,45 @@ class KilledGroupTest {
         }
         for (Thread thread : threads) {
             thread.join();
+        }
+    }
+
+    @Test
+    void aQos2MessageIsCompletedByTheSessionThatGotIt(@TempDir Path directory) throws Exception {
+        try (BrokerProcess broker = new BrokerProcess(directory)) {
+            broker.start();
+            int packetId;
+            try (CodecClient first = CodecClient.connect(broker.mqttPort())) {
+                first.open("first", false);
+                assertThat(first.subscribe(GROUP, 2).reasons())
+                        .containsExactly(ReasonCode.granted(2));
+                sendAtQos2(broker, "started");
+                packetId = ((Publish) first.receive()).packetId();
+                broker.kill();
+            }
+            broker.start();
+            try (CodecClient other = CodecClient.connect(broker.mqttPort());
+                    CodecClient first = CodecClient.connect(broker.mqttPort())) {
+                other.open("other", true);
+                other.subscribe(GROUP, 2);
+                sendAtQos2(broker, "new");
+                assertThat(CodecClient.text((Publish) other.receive())).isEqualTo("new");
+                first.open("first", false);
+                Publish again = (Publish) first.receive();
+                assertThat(CodecClient.text(again)).isEqualTo("started");
+                assertThat(again.packetId()).isEqualTo(packetId);
+                assertThat(again.isDuplicate()).isTrue();
+                first.acknowledge(PacketType.PUBREC, packetId);
+                assertThat(((Acknowledgement) first.receive()).type()).isEqualTo(PacketType.PUBREL);
+            }
+        }
+    }
+
+    private static void sendAtQos2(BrokerProcess broker, String text) throws IOException {
+        try (CodecClient sender = CodecClient.connect(broker.mqttPort())) {
+            sender.open("sender", true);
+            sender.publish("factory/a", 2, 1, text.getBytes(StandardCharsets.UTF_8));
+            sender.receive();
         }
     }
 

@@ -10,11 +10,13 @@ import static io.mortise.tests.mqtt.Clients.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.MqttClientState;
+import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.Publish;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.mqtt.Clients.Inbox;
 import io.mortise.tests.mqtt.Clients.Inbox3;
 
@@ -30,6 +32,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Several clients share what one filter matches (MQTT 5.0, section 4.8.2). */
 class SharedSubscriptionsTest {
@@ -86,6 +91,57 @@ class SharedSubscriptionsTest {
             }
             first.disconnect();
             second.disconnect();
+        }
+    }
+
+    @Test
+    void hashedGroupsKeepEachKeyWithOneMember(@TempDir Path data) throws Exception {
+        String settings =
+                "plugins: {protocol-mqtt: {sharedStrategy: hash_topic, sharedGroupStrategies:"
+                        + " 'byClient=hash_clientid, one=sticky'}}";
+        try (MqttBroker broker = MqttBroker.start(data, settings)) {
+            Map<String, Map<String, Set<Integer>>> receivers = new ConcurrentHashMap<>();
+            var received = new AtomicInteger();
+            List<Mqtt5BlockingClient> clients = new ArrayList<>();
+            for (String group : List.of("byTopic", "byClient", "one")) {
+                receivers.put(group, new ConcurrentHashMap<>());
+                for (int member : List.of(0, 1, 2)) {
+                    Mqtt5BlockingClient client = connected(broker.mqttPort(), group + member);
+                    clients.add(client);
+                    client.toAsync()
+                            .publishes(
+                                    MqttGlobalPublishFilter.ALL,
+                                    it -> {
+                                        String key =
+                                                group.equals("byClient")
+                                                        ? Clients.text(it)
+                                                        : it.getTopic().toString();
+                                        receivers
+                                                .get(group)
+                                                .computeIfAbsent(
+                                                        key, _ -> ConcurrentHashMap.newKeySet())
+                                                .add(member);
+                                        received.incrementAndGet();
+                                    });
+                    subscribe(client, "$share/" + group + "/jobs/#", 2);
+                }
+            }
+            for (int i = 0; i < 8; i++) {
+                Mqtt5BlockingClient sender = connected(broker.mqttPort(), "sender" + i);
+                for (int topic = 0; topic < 8; topic++) {
+                    publish(sender, "jobs/" + topic, 1 + topic % 2, "sender" + i);
+                }
+                sender.disconnect();
+            }
+            Await.until("all messages in all groups", () -> received.get() == 3 * 64);
+            for (String group : List.of("byTopic", "byClient")) {
+                assertThat(receivers.get(group).values())
+                        .hasSize(8)
+                        .allMatch(members -> members.size() == 1);
+                assertThat(Set.copyOf(receivers.get(group).values())).hasSizeGreaterThan(1);
+            }
+            assertThat(receivers.get("one").values()).containsOnly(Set.of(0));
+            clients.forEach(Mqtt5BlockingClient::disconnect);
         }
     }
 

@@ -3,8 +3,10 @@
 
 package io.mortise.kernel.queue;
 
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.backlog.Backlog;
 import io.mortise.kernel.queue.backlog.DeadLetters;
+import io.mortise.kernel.queue.core.Affinity;
 import io.mortise.kernel.queue.core.AttachedConsumer;
 import io.mortise.kernel.queue.core.ConsumerEndpoint;
 import io.mortise.kernel.queue.core.QueueState;
@@ -16,11 +18,13 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueCounts;
+import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueFilter;
 import io.mortise.spi.queue.QueueListener;
 import io.mortise.spi.queue.QueueOptions;
@@ -192,16 +196,58 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
      */
     public QueueConsumer consume(
             ConsumerSpec consumer, QueueListener listener, Predicate<Address> readable) {
-        return attach(false, consumer, listener, readable);
+        return attach(false, consumer, listener, readable, null);
+    }
+
+    /**
+     * As {@link #consume(ConsumerSpec, QueueListener, Predicate)}, for a member of a shared
+     * subscription.
+     */
+    public QueueConsumer consume(
+            ConsumerSpec consumer,
+            QueueListener listener,
+            Predicate<Address> readable,
+            ShareStrategy strategy,
+            String clientId) {
+        Affinity affinity =
+                strategy == ShareStrategy.ROUND_ROBIN
+                        ? null
+                        : new Affinity(strategy, clientId.hashCode());
+        return attach(false, consumer, listener, readable, affinity);
+    }
+
+    /** Returns the partition that holds a message which one of these queues is delivering. */
+    public static PartitionKey partitionOf(QueueDelivery delivery) {
+        return ((ConsumerEndpoint) delivery).partitionKey();
+    }
+
+    /**
+     * Acknowledges a message of a recovered queue that has no consumers yet. Has no effect if the
+     * message was acknowledged before.
+     *
+     * @return a stage that completes when the acknowledgement is durable
+     */
+    public CompletionStage<Void> acknowledgeRecovered(
+            PartitionKey partition, long offset, Executor executor) {
+        return this.<Void>ask(
+                executor,
+                reply -> {
+                    Backlog backlog = reader.backlogs().get(partition);
+                    if (backlog != null) {
+                        backlog.acknowledgeRecovered(offset);
+                    }
+                    writer().whenDurable(it -> complete(reply, null, it));
+                });
     }
 
     private QueueConsumer attach(
             boolean toDead,
             ConsumerSpec consumer,
             QueueListener listener,
-            Predicate<Address> readable) {
+            Predicate<Address> readable,
+            @Nullable Affinity affinity) {
         ConsumerEndpoint end = new ConsumerEndpoint(consumer, listener);
-        AttachedConsumer attached = new AttachedConsumer(state(), toDead, end, readable);
+        AttachedConsumer attached = new AttachedConsumer(state(), toDead, end, readable, affinity);
         end.attach(attached);
         state().executor()
                 .execute(
@@ -218,7 +264,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     @Override
     public QueueConsumer consumeDead(ConsumerSpec consumer, QueueListener listener) {
-        return attach(true, consumer, listener, address -> true);
+        return attach(true, consumer, listener, address -> true, null);
     }
 
     @Override

@@ -99,7 +99,12 @@ final class InFlight {
         return id;
     }
 
-    /** Adds a retained message. */
+    /** Adds a sent message that is never sent again, so that its location is not needed. */
+    int addWithoutPlace(int qos) {
+        return add(SENT, qos, null, -1);
+    }
+
+    /** Adds a retained message, or one that was taken over from a shared subscription. */
     int addRetained(byte state, int qos, RetainedPlace place) {
         int id = add(state, qos, null, -1);
         note(id, place);

@@ -6,12 +6,15 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.feed.DeliveryLoop;
 import io.mortise.kernel.delivery.feed.Target;
 import io.mortise.kernel.delivery.lookup.RecordLookup;
+import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.Unpooled;
 
@@ -60,6 +63,7 @@ final class NotedDeliveries {
     private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
     private long cutOffAtMillis;
     private int pendingBytes;
+    private int unsentShared;
     private boolean waiting;
     private boolean inside;
 
@@ -95,7 +99,7 @@ final class NotedDeliveries {
      * wait.
      */
     boolean add(PartitionKey partition, RecordView record, Target target) {
-        if (inFlight.full() || pendingBytes >= MAX_PENDING_BYTES) {
+        if (!hasRoom()) {
             return false;
         }
         int id = inFlight.add(InFlight.RESERVED, 2, partition, record);
@@ -119,8 +123,45 @@ final class NotedDeliveries {
         return true;
     }
 
+    /** Returns true if another QoS 2 message can be added now. */
+    boolean hasRoom() {
+        return !inFlight.full() && pendingBytes < MAX_PENDING_BYTES;
+    }
+
+    /**
+     * Reserves and journals an identifier for a QoS 2 message of a shared subscription. The caller
+     * must have checked {@link #hasRoom}.
+     *
+     * @param journaled called when the identifier is durable or was refused
+     * @return a task that allows the message to be sent
+     */
+    Runnable addShared(
+            RetainedPlace place, RecordView record, Target target, Journal.Confirmation journaled) {
+        int id = inFlight.addRetained(InFlight.RESERVED, 2, place);
+        var fresh = new Fresh(target, record);
+        entries.add(
+                new Entry(
+                        id,
+                        new Outbound(InFlight.RESERVED, 2, null, LogPosition.at(-1), place),
+                        fresh));
+        pendingBytes += fresh.sizeBytes();
+        unsentShared++;
+        journal.note(SessionEvents.outbound(id, InFlight.SENT, 2, place), journaled);
+        return () -> {
+            fresh.durable = true;
+            session.proceed();
+        };
+    }
+
+    /** Returns true if a new message of a shared subscription waits to be sent. */
+    boolean hasUnsentShared() {
+        return unsentShared > 0;
+    }
+
     private void removeFirst() {
-        Fresh fresh = entries.remove().fresh();
+        Entry first = entries.remove();
+        Fresh fresh = first.fresh();
+        unsentShared -= fresh != null && first.sent().retained() != null ? 1 : 0;
         pendingBytes -= fresh == null ? 0 : fresh.sizeBytes();
     }
 
@@ -165,6 +206,10 @@ final class NotedDeliveries {
         RetainedPlace retained = entry.sent().retained();
         if (retained == null) {
             find(entry, entry.sent().partition(), entry.sent().offset());
+            return;
+        }
+        if (retained.shared()) {
+            find(entry, retained.partition(), retained.offset());
             return;
         }
         RetainedMessage now = session.retainedMessages().at(session.tenant(), retained.address());
@@ -258,7 +303,9 @@ final class NotedDeliveries {
      */
     private static boolean isStill(Entry entry, RecordView record) {
         RetainedPlace retained = entry.sent().retained();
-        return retained == null || retained.address().equals(record.address().toString());
+        return retained == null
+                || retained.shared()
+                || retained.address().equals(record.address().toString());
     }
 
     private void found(Entry entry, RecordView record) {
@@ -271,11 +318,11 @@ final class NotedDeliveries {
     private boolean hand(Entry entry, RecordView record) {
         Outbound sent = entry.sent();
         Fresh fresh = entry.fresh();
-        Target target =
-                fresh == null ? session.context().delivery.target(record, session) : fresh.target;
+        RetainedPlace place = sent.retained();
+        Target target = fresh == null ? currentTarget(place, record) : fresh.target;
         boolean asPublished =
                 target != null && target.retainAsPublished() && record.publishedRetained();
-        boolean retainFlag = sent.retained() != null || asPublished;
+        boolean retainFlag = (place != null && !place.shared()) || asPublished;
         int[] identifiers = target == null ? NO_IDENTIFIERS : target.identifiers();
         boolean again =
                 fresh == null
@@ -283,6 +330,17 @@ final class NotedDeliveries {
                                 || record.timestampMillis() <= cutOffAtMillis);
         session.context().delivery.touched(session);
         return session.hand(record.present(sent.qos(), retainFlag, again, entry.id(), identifiers));
+    }
+
+    /**
+     * Returns the options of the subscriptions that a message of an earlier connection matches now.
+     */
+    private @Nullable Target currentTarget(@Nullable RetainedPlace place, RecordView record) {
+        if (place == null || !place.shared()) {
+            return session.context().delivery.target(record, session);
+        }
+        Subscription member = session.sharedSubscription(new AddressFilter(place.address()));
+        return member == null ? null : Target.of(session, List.of(member));
     }
 
     private void resume() {

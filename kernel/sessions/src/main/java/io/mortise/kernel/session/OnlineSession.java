@@ -27,6 +27,8 @@ import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.broker.ShareStrategies;
+import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.security.Principal;
@@ -85,6 +87,7 @@ final class OnlineSession
     private boolean pumpScheduled;
     private boolean closed;
     private boolean lettingGo;
+    private boolean namesItselfInRecords;
     private End how = End.ABNORMAL;
 
     OnlineSession(
@@ -115,7 +118,12 @@ final class OnlineSession
         this.outgoing = new Outgoing(receiver, host.counters(), journal, inFlight, noted, resumed);
         this.places = new ReadingPlaces(this, subscriptions, resumed, journal);
         this.retained = new RetainedDelivery(this, journal, inFlight, places);
-        this.shared = new SharedSubscriptions(this, host.groups(), inFlight);
+        this.shared =
+                new SharedSubscriptions(
+                        this,
+                        host.groups(),
+                        inFlight,
+                        new SharedExactlyOnce(this, journal, noted, this::letGo));
         this.saver = new PositionSaver(this, places, resumed, journal, host.tables());
         this.subscribing =
                 new Subscribing(
@@ -161,7 +169,7 @@ final class OnlineSession
 
     @Override
     public byte @Nullable [] origin() {
-        return subscriptions.anyNoLocal() ? clientId : null;
+        return namesItselfInRecords || subscriptions.anyNoLocal() ? clientId : null;
     }
 
     @Override
@@ -221,6 +229,10 @@ final class OnlineSession
         all.addAll(shared.all());
         all.sort(Comparator.comparing(it -> it.filter().text()));
         return all;
+    }
+
+    @Nullable Subscription sharedSubscription(AddressFilter filter) {
+        return shared.subscription(filter);
     }
 
     boolean started() {
@@ -285,6 +297,12 @@ final class OnlineSession
     }
 
     // Subscribing.
+
+    @Override
+    public void useStrategies(ShareStrategies strategies) {
+        shared.useStrategies(strategies);
+        namesItselfInRecords = strategies.uses(ShareStrategy.HASH_CLIENT_ID);
+    }
 
     @Override
     public void start() {
@@ -633,7 +651,7 @@ final class OnlineSession
      * the next connection could overtake them, or treat a retransmission as a new message.
      */
     private void letGo() {
-        if (closed && !lettingGo && inbound.underWay() == 0) {
+        if (closed && !lettingGo && inbound.underWay() == 0 && !shared.isTransferring()) {
             lettingGo = true;
             publisher.settle(() -> journal.settle(this::ended));
         }

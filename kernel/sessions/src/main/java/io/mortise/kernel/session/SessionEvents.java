@@ -377,7 +377,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
         return session.disconnectedAtMillis == StoredSession.CONNECTED
                 || !session.inbound.isEmpty()
                 || session.unsettled()
-                || session.sharesOrClaims();
+                || session.sharesOrClaims()
+                || !session.takenOver().isEmpty();
     }
 
     @Override

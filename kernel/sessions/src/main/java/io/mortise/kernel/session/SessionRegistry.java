@@ -81,6 +81,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final PositionTables tables;
     private final ResumeThrottle throttle;
     private final RetainedTombstones cleared;
+    private final QueueRegistry queues;
     private final SharedGroups groups;
     private final ExclusiveClaims claims;
     private volatile boolean open;
@@ -118,6 +119,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             Metrics metrics,
             @Nullable KeyValueSpace space) {
         this.services = services;
+        this.queues = queues;
         this.random = random;
         this.counters = new SessionCounters(metrics);
         StateCounters states = new StateCounters(metrics);
@@ -165,6 +167,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                                                 services,
                                                 background)
                                         .run())
+                .thenCompose(done -> SharedExactlyOnce.recover(log, queues))
                 .thenRunAsync(this::begin, background);
     }
 

@@ -13,6 +13,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueListener;
@@ -106,6 +107,9 @@ final class SharedGroups {
         /** Returns the request that opened the session. */
         SessionRequest request();
 
+        /** Returns the group's strategy. */
+        ShareStrategy strategy();
+
         /** Called with the session's consumer of the group. Messages may arrive immediately. */
         void consumer(QueueConsumer consumer);
 
@@ -137,7 +141,13 @@ final class SharedGroups {
     private void join(AddressFilter filter, QueueListener to, Joining joining, NamedQueue queue) {
         Executor loop = joining.request().loop();
         ConsumerSpec spec = new ConsumerSpec(loop, joining.request().receiveMaximum(), 0, true);
-        joining.consumer(queue.consume(spec, to, address -> mayRead(joining.client(), address)));
+        joining.consumer(
+                queue.consume(
+                        spec,
+                        to,
+                        address -> mayRead(joining.client(), address),
+                        joining.strategy(),
+                        joining.request().clientId()));
         queue.addFilter(filter.within(), loop)
                 .whenComplete(
                         (done, failed) -> {

@@ -8,6 +8,8 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.broker.ShareStrategies;
+import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.queue.QueueConsumer;
 import io.mortise.spi.queue.QueueDelivery;
@@ -22,9 +24,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The shared subscriptions of one connected session. Their messages are delivered with at most QoS
- * 1 and belong to the group: messages that are unacknowledged when the connection ends go to other
- * members. Confined to the session's event loop.
+ * The shared subscriptions of one connected session. Messages of QoS 1 belong to the group: those
+ * that are unacknowledged when the connection ends go to other members. For QoS 2, see {@link
+ * SharedExactlyOnce}. Confined to the session's event loop.
  */
 final class SharedSubscriptions {
     private static final int[] NO_IDENTIFIERS = {};
@@ -32,6 +34,8 @@ final class SharedSubscriptions {
     private final OnlineSession session;
     private final SharedGroups groups;
     private final InFlight inFlight;
+    private final SharedExactlyOnce exactlyOnce;
+    private ShareStrategies strategies = ShareStrategies.DEFAULT;
     private List<Member> members = List.of();
 
     /** Memberships that have ended but may still have unacknowledged messages. */
@@ -40,10 +44,30 @@ final class SharedSubscriptions {
     /** True if a message was rejected and must be offered again when there is capacity. */
     private boolean refused;
 
-    SharedSubscriptions(OnlineSession session, SharedGroups groups, InFlight inFlight) {
+    SharedSubscriptions(
+            OnlineSession session,
+            SharedGroups groups,
+            InFlight inFlight,
+            SharedExactlyOnce exactlyOnce) {
+        this.exactlyOnce = exactlyOnce;
         this.session = session;
         this.groups = groups;
         this.inFlight = inFlight;
+    }
+
+    void useStrategies(ShareStrategies configured) {
+        strategies = configured;
+    }
+
+    /** See {@link SharedExactlyOnce#isTransferring}. */
+    boolean isTransferring() {
+        return exactlyOnce.isTransferring();
+    }
+
+    /** Returns the subscription to a group, or null if the session is not a member. */
+    @Nullable Subscription subscription(AddressFilter filter) {
+        Member member = member(filter);
+        return member == null ? null : member.subscription;
     }
 
     private @Nullable Member member(AddressFilter filter) {
@@ -150,6 +174,13 @@ final class SharedSubscriptions {
         private @Nullable QueueConsumer consumer;
         private boolean open;
         private boolean left;
+        private boolean ended;
+
+        /**
+         * The number of QoS 2 messages that the session has accepted but not yet settled with the
+         * queue.
+         */
+        private int unsettledTransfers;
 
         Member(Subscription subscription) {
             this.subscription = subscription;
@@ -168,6 +199,11 @@ final class SharedSubscriptions {
         @Override
         public SessionRequest request() {
             return session.request();
+        }
+
+        @Override
+        public ShareStrategy strategy() {
+            return strategies.of(subscription.filter());
         }
 
         @Override
@@ -194,8 +230,18 @@ final class SharedSubscriptions {
 
         /** Closes the consumer, so that its unacknowledged messages go to other members. */
         void end() {
-            if (consumer != null) {
+            ended = true;
+            if (consumer != null && unsettledTransfers > 0) {
+                consumer.cancel();
+            } else if (consumer != null) {
                 consumer.close();
+            }
+        }
+
+        private void transferSettled() {
+            unsettledTransfers--;
+            if (ended) {
+                end();
             }
         }
 
@@ -217,19 +263,29 @@ final class SharedSubscriptions {
 
         @Override
         public boolean deliver(QueueDelivery delivery) {
-            RecordView record = (RecordView) delivery.stored();
             QueueConsumer from = consumer;
-            boolean taken =
-                    from != null && open && session.takes() && hand(record, delivery.tag(), from);
+            boolean taken = from != null && open && session.takes() && hand(delivery, from);
             refused |= !taken;
             return taken;
         }
 
-        private boolean hand(RecordView record, long tag, QueueConsumer from) {
+        private boolean hand(QueueDelivery delivery, QueueConsumer from) {
+            RecordView record = (RecordView) delivery.stored();
+            int qos = Math.min(record.publishedQos(), subscription.maximumQos());
+            if (qos < 2) {
+                return !exactlyOnce.hasUnsent() && hand(record, qos, delivery.tag(), from);
+            }
+            boolean taken =
+                    exactlyOnce.deliver(delivery, from, subscription, this::transferSettled);
+            unsettledTransfers += taken ? 1 : 0;
+            return taken;
+        }
+
+        private boolean hand(RecordView record, int qos, long tag, QueueConsumer from) {
             boolean retainFlag = subscription.retainAsPublished() && record.publishedRetained();
             int own = subscription.identifier();
             int[] identifiers = own == 0 ? NO_IDENTIFIERS : new int[] {own};
-            if (Math.min(record.publishedQos(), subscription.maximumQos()) == 0) {
+            if (qos == 0) {
                 boolean taken = session.hand(record.present(0, retainFlag, false, 0, identifiers));
                 if (taken) {
                     from.acknowledge(tag);

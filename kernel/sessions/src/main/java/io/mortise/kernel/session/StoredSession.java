@@ -6,6 +6,7 @@ package io.mortise.kernel.session;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.state.IncrementalState;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.security.Principal;
 
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -69,8 +72,25 @@ final class StoredSession extends IncrementalState {
         }
     }
 
-    /** Identifies a retained message by its address and its location in its topic's log. */
-    record RetainedPlace(String address, PartitionKey partition, int epoch, long offset) {}
+    /**
+     * Identifies an outbound message that the session's positions do not cover, by its location in
+     * a log.
+     *
+     * @param address the address of a retained message, or the filter of the shared subscription
+     *     from which the session has taken the message over
+     */
+    record RetainedPlace(String address, PartitionKey partition, int epoch, long offset) {
+        /** The epoch that marks a message of a shared subscription. */
+        private static final int SHARED = Integer.MIN_VALUE;
+
+        static RetainedPlace ofGroup(AddressFilter group, PartitionKey partition, long offset) {
+            return new RetainedPlace(group.text(), partition, SHARED, offset);
+        }
+
+        boolean shared() {
+            return epoch == SHARED;
+        }
+    }
 
     /** The mutable {@link LogPosition} at which a session resumes in a partition. */
     static final class Position {
@@ -200,6 +220,17 @@ final class StoredSession extends IncrementalState {
             }
         }
         return false;
+    }
+
+    /** Returns the messages in flight that the session has taken over from shared subscriptions. */
+    List<RetainedPlace> takenOver() {
+        return outbound.isEmpty()
+                ? List.of()
+                : outbound.values().stream()
+                        .map(Outbound::retained)
+                        .filter(Objects::nonNull)
+                        .filter(RetainedPlace::shared)
+                        .toList();
     }
 
     Position position(PartitionKey partition) {

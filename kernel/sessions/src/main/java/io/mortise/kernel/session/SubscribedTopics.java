@@ -44,6 +44,7 @@ public final class SubscribedTopics {
                 return true;
             }
         }
-        return false;
+        return session.takenOver().stream()
+                .anyMatch(it -> it.partition().topic().equals(topic.id()));
     }
 }

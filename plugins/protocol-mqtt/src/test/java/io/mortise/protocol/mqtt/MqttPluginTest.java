@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.protocol.mqtt.session.MqttSettings;
+import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.plugin.PluginConfig;
 import io.mortise.spi.protocol.ProtocolProvider;
 
@@ -45,7 +46,8 @@ class MqttPluginTest {
                                 10,
                                 64,
                                 64,
-                                "responses/{client_id}"));
+                                "responses/{client_id}",
+                                ShareStrategies.DEFAULT));
     }
 
     @ParameterizedTest
@@ -63,6 +65,9 @@ class MqttPluginTest {
         "responseInformation, responses/+",
         "maxInboundTopicAliases, 65536",
         "maxOutboundTopicAliases, -1",
+        "sharedStrategy, fastest",
+        "sharedGroupStrategies, sticky",
+        "sharedGroupStrategies, a/b=sticky",
     })
     void valuesOutOfRangeAreRefusedByName(String key, String value) throws IOException {
         Map<String, String> values = defaults();

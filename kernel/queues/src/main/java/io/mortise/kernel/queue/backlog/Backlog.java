@@ -76,6 +76,15 @@ public final class Backlog extends QueueStateWriter.Entry {
         return progress.doneBefore().contains(offset) || dead != null && dead.contains(offset);
     }
 
+    /** Removes a message that is ready, or that recovery has yet to read. */
+    public void acknowledgeRecovered(long offset) {
+        boolean wasReady = active.lines().remove(offset, offset + 1) > 0;
+        if (!wasReady && (progress.behind() || progress.feed() == null)) {
+            progress.doneBefore().add(offset);
+            active.requireSnapshot();
+        }
+    }
+
     /** Keeps a message as a dead letter. */
     void addDeadLetter(long offset, DeathReason reason) {
         if (queue.writer().durable()) {

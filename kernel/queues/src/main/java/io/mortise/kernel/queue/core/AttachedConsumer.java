@@ -33,6 +33,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     private final boolean forDead;
     private final ConsumerEndpoint end;
     private final Predicate<Address> readable;
+    private final @Nullable Affinity affinity;
     private final UnsettledMessages unsettled = new UnsettledMessages();
     private final ArrayDeque<DeliveryBatch> underWay = new ArrayDeque<>(2);
     private @Nullable DeliveryBatch filling;
@@ -77,14 +78,24 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
      *
      * @param forDead true if the consumer receives dead letters
      * @param readable tests whether the consumer is authorized to read an address
+     * @param affinity null if consumers take turns
      */
     public AttachedConsumer(
-            QueueState queue, boolean forDead, ConsumerEndpoint end, Predicate<Address> readable) {
+            QueueState queue,
+            boolean forDead,
+            ConsumerEndpoint end,
+            Predicate<Address> readable,
+            @Nullable Affinity affinity) {
+        this.affinity = affinity;
         this.queue = queue;
         this.forDead = forDead;
         this.end = end;
         this.readable = readable;
         this.prefetch = end.spec().prefetch();
+    }
+
+    @Nullable Affinity affinity() {
+        return affinity;
     }
 
     ConsumerSpec spec() {
@@ -397,7 +408,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         }
         RecordCopy copy = record.copy();
         int returns = source.returns(offset);
-        deliveryBatch.add(copy, source.key().index(), returns, source.death(offset));
+        deliveryBatch.add(copy, source.key(), returns, source.death(offset));
         if (returns != 0) {
             queue.counters().redelivered.add(1);
         }

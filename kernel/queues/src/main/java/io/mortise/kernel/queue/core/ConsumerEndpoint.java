@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue.core;
 
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Refusal;
@@ -18,6 +19,7 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -52,7 +54,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     // The current delivery.
     private long tag;
     private int returns;
-    private int partition;
+    private @Nullable PartitionKey partition;
     private @Nullable RecordCopy record;
     private @Nullable DeathReason death;
 
@@ -206,7 +208,12 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
 
     @Override
     public int partition() {
-        return partition;
+        return partitionKey().index();
+    }
+
+    /** Returns the partition that holds the current delivery. */
+    public PartitionKey partitionKey() {
+        return Objects.requireNonNull(partition);
     }
 
     @Override

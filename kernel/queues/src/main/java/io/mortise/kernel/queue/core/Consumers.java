@@ -20,8 +20,8 @@ import java.util.TreeMap;
 
 /**
  * Selects the consumer for a queue's next message: round robin among the highest-priority consumers
- * that have capacity, or the single active consumer until it leaves. Confined to the queue's
- * executor ({@code QueueExecutor}).
+ * that have capacity, the single active consumer until it leaves, or the consumer with the highest
+ * {@link Affinity}. Confined to the queue's executor ({@code QueueExecutor}).
  */
 public final class Consumers {
     private boolean single;
@@ -36,6 +36,9 @@ public final class Consumers {
 
     /** Null until the first large message. */
     private @Nullable DeliveryMemory memory;
+
+    /** The affinity of the consumer that was attached last, or null for round robin. */
+    private @Nullable Affinity affinity;
 
     /** The number of times that a consumer has accepted messages. */
     private long turns;
@@ -83,6 +86,7 @@ public final class Consumers {
 
     void attach(AttachedConsumer consumer) {
         all.add(consumer);
+        affinity = consumer.affinity();
         activate();
         if (single) {
             tellTurns();
@@ -214,6 +218,12 @@ public final class Consumers {
         if (!room()) {
             return false;
         }
+        if (affinity != null) {
+            AttachedConsumer chosen = choose(affinity.key(record), record);
+            return chosen == null
+                    ? nobodyMayRead(record)
+                    : mayGet(chosen) && give(chosen, source, record);
+        }
         for (ArrayDeque<AttachedConsumer> equals : free.values()) {
             for (int i = equals.size(); i > 0; i--) {
                 AttachedConsumer next = equals.remove();
@@ -233,6 +243,24 @@ public final class Consumers {
             }
         }
         return nobodyMayRead(record);
+    }
+
+    /** Returns the authorized consumer with the highest score, whether or not it has capacity. */
+    private @Nullable AttachedConsumer choose(int key, RecordView record) {
+        AttachedConsumer best = null;
+        long bestScore = 0;
+        for (int i = 0; i < all.size(); i++) {
+            AttachedConsumer each = all.get(i);
+            Affinity own = each.affinity();
+            long score = own == null ? Long.MIN_VALUE : own.score(key);
+            if ((best == null || score > bestScore)
+                    && each.counted()
+                    && each.mayRead(record.address())) {
+                best = each;
+                bestScore = score;
+            }
+        }
+        return best;
     }
 
     /**

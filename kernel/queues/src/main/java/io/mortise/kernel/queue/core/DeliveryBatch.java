@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue.core;
 
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.spi.Registration;
 import io.mortise.spi.queue.DeathReason;
@@ -35,8 +36,8 @@ final class DeliveryBatch {
      */
     private int[] returns = new int[4];
 
-    /** The partition index of each message. */
-    private int[] partitions = new int[4];
+    /** The partition of each message. */
+    private PartitionKey[] partitions = new PartitionKey[4];
 
     /** The dead-letter reason of each message, or null for a batch of active messages. */
     private @Nullable List<DeathReason> deaths;
@@ -52,7 +53,8 @@ final class DeliveryBatch {
         this.nowMillis = nowMillis;
     }
 
-    void add(RecordCopy message, int partition, int cameBack, @Nullable DeathReason death) {
+    void add(
+            RecordCopy message, PartitionKey partition, int cameBack, @Nullable DeathReason death) {
         int at = messages.size();
         if (at == returns.length) {
             returns = Arrays.copyOf(returns, 2 * at);
@@ -84,7 +86,7 @@ final class DeliveryBatch {
         }
     }
 
-    int partition(int at) {
+    PartitionKey partition(int at) {
         return partitions[at];
     }
 

@@ -161,6 +161,7 @@ final class ConnectHandler {
                         ConnectRules.answer(
                                 packet, connection.clientId(), authenticationData, settings)));
         LOG.debug("{} connected, session present {}", connection, session.present());
+        session.useStrategies(settings.shareStrategies());
         session.start();
     }
 

@@ -55,10 +55,7 @@ final class SubscribeHandler {
         int asked = 0;
         for (io.mortise.protocol.mqtt.codec.Subscription wish : packet.filters()) {
             ReasonCode fault = SubscriptionMapping.fault(wish.filter());
-            reasons.add(
-                    fault != null
-                            ? fault
-                            : reason(SubscriptionMapping.grantedQos(wish), refusals.get(asked++)));
+            reasons.add(fault != null ? fault : reason(wish.qos(), refusals.get(asked++)));
         }
         connection.send(new SubAck(packet.packetId(), Properties.EMPTY, reasons));
     }

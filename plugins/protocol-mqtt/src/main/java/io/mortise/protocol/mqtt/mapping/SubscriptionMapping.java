@@ -22,13 +22,6 @@ public final class SubscriptionMapping {
         return RequestedFilter.parse(filter) != null ? null : ReasonCode.TOPIC_FILTER_INVALID;
     }
 
-    /**
-     * Returns the granted QoS. Shared subscriptions get at most QoS 1, as MQTT 5.0, 4.8.2 permits.
-     */
-    public static int grantedQos(Subscription wish) {
-        return isShared(wish) ? Math.min(wish.qos(), 1) : wish.qos();
-    }
-
     /** Returns true for a Shared Subscription, even if its filter is malformed. */
     public static boolean isShared(Subscription wish) {
         return TopicSyntax.isShared(wish.filter())
@@ -47,7 +40,7 @@ public final class SubscriptionMapping {
         RequestedFilter requested = Objects.requireNonNull(RequestedFilter.parse(wish.filter()));
         return new io.mortise.spi.broker.Subscription(
                 requested.filter(),
-                grantedQos(wish),
+                wish.qos(),
                 wish.isNoLocal() || (bridge && !isShared(wish)),
                 wish.isRetainAsPublished() || bridge,
                 RETAIN_HANDLING[wish.retainHandling()],

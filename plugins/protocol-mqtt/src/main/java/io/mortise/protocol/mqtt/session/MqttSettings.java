@@ -3,6 +3,7 @@
 package io.mortise.protocol.mqtt.session;
 
 import io.mortise.protocol.mqtt.codec.TopicSyntax;
+import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.plugin.PluginConfig;
 
 /**
@@ -19,6 +20,7 @@ import io.mortise.spi.plugin.PluginConfig;
  * @param maxInboundTopicAliases the Topic Alias Maximum that is announced to clients
  * @param maxOutboundTopicAliases the maximum number of aliases in deliveries to one client
  * @param responseInformation the template of the Response Information; empty if none is given
+ * @param shareStrategies select the member of a shared subscription that receives a message
  */
 public record MqttSettings(
         int maxPacketBytes,
@@ -30,7 +32,8 @@ public record MqttSettings(
         int connectTimeoutSeconds,
         int maxInboundTopicAliases,
         int maxOutboundTopicAliases,
-        String responseInformation) {
+        String responseInformation,
+        ShareStrategies shareStrategies) {
 
     /** Reads the settings, refusing values that MQTT cannot express. */
     public static MqttSettings from(PluginConfig config) {
@@ -44,7 +47,8 @@ public record MqttSettings(
                 (int) ranged(config, "connectTimeoutSeconds", 1, 3_600),
                 (int) ranged(config, "maxInboundTopicAliases", 0, 65_535),
                 (int) ranged(config, "maxOutboundTopicAliases", 0, 65_535),
-                topicOrEmpty(config, "responseInformation"));
+                topicOrEmpty(config, "responseInformation"),
+                StrategySettings.from(config));
     }
 
     private static String topicOrEmpty(PluginConfig config, String key) {

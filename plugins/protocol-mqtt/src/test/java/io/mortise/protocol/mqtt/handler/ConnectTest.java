@@ -19,6 +19,7 @@ import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.Reason;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Sessions;
+import io.mortise.spi.broker.ShareStrategies;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -159,7 +160,9 @@ class ConnectTest {
 
     @Test
     void limitsOfTheServerAreTold() {
-        MqttSettings settings = new MqttSettings(1_000, 1_000, 65_535, 10, 600, 30, 10, 0, 0, "");
+        MqttSettings settings =
+                new MqttSettings(
+                        1_000, 1_000, 65_535, 10, 600, 30, 10, 0, 0, "", ShareStrategies.DEFAULT);
         try (TestClient client = new TestClient(V5, settings)) {
             Properties wish =
                     Properties.builder().number(Property.SESSION_EXPIRY_INTERVAL, 601).build();

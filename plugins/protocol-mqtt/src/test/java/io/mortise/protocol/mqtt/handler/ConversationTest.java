@@ -26,6 +26,7 @@ import io.mortise.protocol.mqtt.codec.Unsubscribe;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.Reason;
 import io.mortise.spi.broker.Session;
+import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.broker.Subscription.RetainHandling;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -58,9 +59,8 @@ class ConversationTest {
             assertThat(answer.packetId()).isEqualTo(9);
             assertThat(answer.reasons())
                     .containsExactly(
-                            ReasonCode.GRANTED_QOS_2,
-                            ReasonCode.GRANTED_QOS_1, // groups have no QoS 2
-                            ReasonCode.SUCCESS);
+                            ReasonCode.GRANTED_QOS_2, ReasonCode.GRANTED_QOS_2, ReasonCode.SUCCESS);
+
             assertThat(client.session().subscriptions).hasSize(3);
             io.mortise.spi.broker.Subscription first = client.session().subscriptions.getFirst();
             assertThat(first.filter()).hasToString("a/#");
@@ -268,7 +268,9 @@ class ConversationTest {
             PacketEncoder.encode(all, V5, Ping.REQUEST);
         }
         byte[] bytes = ByteBufUtil.getBytes(all);
-        MqttSettings settings = new MqttSettings(65_536, 65_536, 50, 10, 0, 0, 10, 0, 0, "");
+        MqttSettings settings =
+                new MqttSettings(
+                        65_536, 65_536, 50, 10, 0, 0, 10, 0, 0, "", ShareStrategies.DEFAULT);
         try (TestClient client = new TestClient(V5, settings)) {
             for (int at = 0; at < bytes.length; at += size) {
                 int end = Math.min(bytes.length, at + size);
@@ -284,7 +286,8 @@ class ConversationTest {
 
     @Test
     void onlyAPayloadMayExceedTheLimitForControlData() {
-        MqttSettings settings = new MqttSettings(65_536, 100, 50, 10, 0, 0, 10, 0, 0, "");
+        MqttSettings settings =
+                new MqttSettings(65_536, 100, 50, 10, 0, 0, 10, 0, 0, "", ShareStrategies.DEFAULT);
         Properties large = Properties.builder().user("name", "x".repeat(100)).build();
         for (Packet refused :
                 List.of(

@@ -17,6 +17,7 @@ import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.session.ConnectionLoop;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.MqttSettings;
+import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.testing.TestMetrics;
 import io.netty.buffer.ByteBuf;
@@ -36,7 +37,18 @@ import java.util.concurrent.TimeUnit;
 /** A client in front of the real handler, over an embedded channel and a {@link FakeBroker}. */
 final class TestClient implements AutoCloseable {
     static final MqttSettings SETTINGS =
-            new MqttSettings(65_536, 65_536, 3, 1_000, 0xFFFFFFFFL, 0, 10, 2, 2, "r/{client_id}");
+            new MqttSettings(
+                    65_536,
+                    65_536,
+                    3,
+                    1_000,
+                    0xFFFFFFFFL,
+                    0,
+                    10,
+                    2,
+                    2,
+                    "r/{client_id}",
+                    ShareStrategies.DEFAULT);
 
     final FakeBroker broker = new FakeBroker();
     final TestMetrics metrics = new TestMetrics();

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.spi.broker;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A subscription of a session (MQTT 5.0, section 3.8.3.1).
  *
@@ -14,6 +16,9 @@ package io.mortise.spi.broker;
  *     exclusive subscription of another session to the same filter is refused with {@code
  *     QUOTA_EXCEEDED}. Subscriptions that are not exclusive are unaffected. The filter must not be
  *     shared
+ * @param replay the point from which stored messages are delivered before new ones, instead of
+ *     retained messages; null for new messages only. If a resumed session already has an equal
+ *     subscription, it continues at its position. The filter must not be shared
  */
 public record Subscription(
         AddressFilter filter,
@@ -22,8 +27,29 @@ public record Subscription(
         boolean retainAsPublished,
         RetainHandling retainHandling,
         int identifier,
-        boolean exclusive) {
-    /** Creates a subscription that is not exclusive. */
+        boolean exclusive,
+        @Nullable ReplayStart replay) {
+    /** Creates a subscription without a replay. */
+    public Subscription(
+            AddressFilter filter,
+            int maximumQos,
+            boolean noLocal,
+            boolean retainAsPublished,
+            RetainHandling retainHandling,
+            int identifier,
+            boolean exclusive) {
+        this(
+                filter,
+                maximumQos,
+                noLocal,
+                retainAsPublished,
+                retainHandling,
+                identifier,
+                exclusive,
+                null);
+    }
+
+    /** Creates a subscription that is not exclusive and has no replay. */
     public Subscription(
             AddressFilter filter,
             int maximumQos,

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The start offsets of filters that were added while their session still had older records to read.
@@ -44,8 +45,27 @@ final class FilterStarts {
     private static final class Start {
         final Map<PartitionKey, Long> offsets;
 
+        /** The exact progress in the partitions that a replay has rewound. It is not stored. */
+        final Map<PartitionKey, Progress> progress;
+
         Start(Map<PartitionKey, Long> offsets) {
+            this(offsets, Map.of());
+        }
+
+        Start(Map<PartitionKey, Long> offsets, Map<PartitionKey, Progress> progress) {
             this.offsets = Map.copyOf(offsets);
+            this.progress = Map.copyOf(progress);
+        }
+
+        Start advancedTo(Map<PartitionKey, Progress> reached) {
+            Map<PartitionKey, Long> laterOffsets = new HashMap<>(offsets);
+            Map<PartitionKey, Progress> laterProgress = new HashMap<>(progress);
+            reached.forEach(
+                    (partition, next) -> {
+                        laterOffsets.merge(partition, next.position().offset(), Math::max);
+                        laterProgress.merge(partition, next, Progress::max);
+                    });
+            return new Start(laterOffsets, laterProgress);
         }
 
         boolean isReachedBy(SavedPositions positions, PositionTable table) {
@@ -57,6 +77,43 @@ final class FilterStarts {
             }
             return true;
         }
+    }
+
+    /**
+     * The records of a partition that a filter has finished with.
+     *
+     * @param qos0Next the offset below which that also holds for QoS 0 messages after the position
+     */
+    record Progress(LogPosition position, long qos0Next) {
+        Progress max(Progress other) {
+            return new Progress(
+                    position.compareTo(other.position) < 0 ? other.position : position,
+                    Math.max(qos0Next, other.qos0Next));
+        }
+
+        boolean covers(RecordView record) {
+            return record.position().compareTo(position) < 0
+                    || (record.publishedQos() == 0 && record.visibleAt() < qos0Next);
+        }
+    }
+
+    /** Returns the number of different starts, each of which has an offset for many partitions. */
+    long distinctStarts() {
+        return byFilter.values().stream().distinct().count();
+    }
+
+    /** Makes filters, and those that they replaced, begin no earlier than where they are now. */
+    void advance(Collection<String> filters, Map<PartitionKey, Progress> reached) {
+        Start none = new Start(Map.of());
+        Map<Start, Start> advanced = new HashMap<>();
+        Stream.concat(filters.stream(), replaced.stream())
+                .forEach(
+                        filter ->
+                                byFilter.put(
+                                        filter,
+                                        advanced.computeIfAbsent(
+                                                byFilter.getOrDefault(filter, none),
+                                                start -> start.advancedTo(reached))));
     }
 
     boolean isEmpty() {
@@ -94,6 +151,11 @@ final class FilterStarts {
      * it.
      */
     boolean includes(Subscription subscription, PartitionKey partition, RecordView record) {
+        Start own = byFilter.get(subscription.filter().text());
+        Progress progress = own == null ? null : own.progress.get(partition);
+        if (progress != null && progress.covers(record)) {
+            return false;
+        }
         return hasBegun(subscription.filter().text(), partition, record)
                 || replaced.stream()
                         .anyMatch(

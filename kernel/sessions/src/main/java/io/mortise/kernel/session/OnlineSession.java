@@ -113,7 +113,9 @@ final class OnlineSession
         this.inbound =
                 new InboundPublishes(
                         host, context, journal, publisher, resumed, this::letGo, this::fail);
-        this.subscriptions = new SessionSubscriptions(this, context.delivery);
+        this.subscriptions =
+                new SessionSubscriptions(
+                        this, context.delivery, PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE);
         this.noted = new NotedDeliveries(this, inFlight, journal);
         this.outgoing = new Outgoing(receiver, host.counters(), journal, inFlight, noted, resumed);
         this.places = new ReadingPlaces(this, subscriptions, resumed, journal);
@@ -338,7 +340,15 @@ final class OnlineSession
 
     @Override
     public void subscribe(List<Subscription> asked, SubscribeCallback callback) {
-        changeSubscriptions(() -> subscribing.subscribe(asked, callback));
+        ReplayStarts starts =
+                ReplayStarts.find(
+                        context.delivery, subscriptions, this::closed, asked, publisher.sequence());
+        changeSubscriptions(() -> subscribing.subscribe(asked, starts, callback));
+    }
+
+    /** Called when a replay has moved the session's positions back. */
+    void rewound() {
+        outgoing.replaying(!places.allLive());
     }
 
     @Override
@@ -488,6 +498,9 @@ final class OnlineSession
     private void catchUp() {
         boolean more = places.step();
         saver.checkIdle();
+        if (places.allLive()) {
+            outgoing.replaying(false);
+        }
         if (!keepsPosition() && places.allLive()) {
             filterStarts().clear();
         }

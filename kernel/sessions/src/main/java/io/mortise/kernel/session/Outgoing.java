@@ -27,6 +27,9 @@ final class Outgoing {
     private final long cutOffAtMillis;
     private boolean blocked;
 
+    /** True from the beginning of a replay until the session has caught up. */
+    private boolean replaying;
+
     Outgoing(
             Receiver receiver,
             SessionCounters counters,
@@ -53,6 +56,11 @@ final class Outgoing {
         boolean was = blocked;
         blocked = false;
         return was;
+    }
+
+    /** Sets whether QoS 0 messages are delivered however far the session is behind. */
+    void replaying(boolean now) {
+        replaying = now;
     }
 
     private static int quality(RecordView record, Target target) {
@@ -110,7 +118,7 @@ final class Outgoing {
             if (missed) {
                 return Outcome.DONE;
             }
-            if (reader.feed().sequenced() - record.visibleAt() > MAX_QOS0_BEHIND) {
+            if (!replaying && reader.feed().sequenced() - record.visibleAt() > MAX_QOS0_BEHIND) {
                 counters.droppedQos0.add(1);
                 return Outcome.DONE;
             }

@@ -289,6 +289,30 @@ final class ReadingPlaces {
                 (partition, offset) -> saved.explicit().put(partition, LogPosition.at(offset)));
     }
 
+    /** Returns the offset below which QoS 0 messages were delivered early or missed. */
+    private long qos0Next(Feed feed) {
+        CatchUpReader reader = readers.get(feed);
+        if (reader != null) {
+            return reader.qos0Next();
+        }
+        return journal.kept() ? 0 : feed.sequenced();
+    }
+
+    /** See {@link Rewind.Positions#rewind}. */
+    FilterStarts.Progress rewind(Feed feed, long offset) {
+        var former = new FilterStarts.Progress(position(feed), qos0Next(feed));
+        LogPosition from = former.position().min(LogPosition.at(offset));
+        CatchUpReader reader = new CatchUpReader(session, feed, from, from.offset());
+        CatchUpReader replaced = readers.get(feed);
+        if (replaced != null) {
+            reader.skipOffsets(replaced.skippedOffsetsAhead());
+            drop(replaced);
+            idle.remove(replaced);
+        }
+        add(reader);
+        return former;
+    }
+
     // Catching up.
 
     /** Detaches the session from a live feed and continues with a {@link CatchUpReader}. */

@@ -28,6 +28,7 @@ import java.util.Set;
 final class SessionSubscriptions {
     private final ClientSubscriber session;
     private final DeliveryLoop delivery;
+    private final int fewPartitions;
     private final Map<String, SubscriberFilter> bounds = new HashMap<>();
 
     /** How many filters begin with each literal level, except for the reserved ones. */
@@ -38,7 +39,14 @@ final class SessionSubscriptions {
 
     private int noLocals;
 
-    SessionSubscriptions(ClientSubscriber session, DeliveryLoop delivery) {
+    /**
+     * Creates an empty set.
+     *
+     * @param fewPartitions the number of partitions above which a wildcard {@link
+     *     #coversManyTopics}
+     */
+    SessionSubscriptions(ClientSubscriber session, DeliveryLoop delivery, int fewPartitions) {
+        this.fewPartitions = fewPartitions;
         this.session = session;
         this.delivery = delivery;
     }
@@ -117,8 +125,7 @@ final class SessionSubscriptions {
 
     /** Returns true if a filter may match in every topic, and there are many partitions. */
     boolean coversManyTopics() {
-        return wildcards > 0
-                && delivery.feeds().partitionCount() > PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE;
+        return wildcards > 0 && delivery.feeds().partitionCount() > fewPartitions;
     }
 
     /** Returns the partitions whose records may match a subscription. */

@@ -35,6 +35,9 @@ final class Subscribing {
     /** The maximum number of subscriptions of one session, including shared ones. */
     static final int MAX_SUBSCRIPTIONS = 100_000;
 
+    /** A replay is refused while a session has this many starts that it has not read up to. */
+    static final int MAX_UNREACHED_STARTS = 64;
+
     // A consumer without a persistent session gets a few short filters even when the heap is full.
     // They end with its connection, and connections are limited.
     private static final int EXEMPT_SUBSCRIPTIONS = 16;
@@ -86,7 +89,13 @@ final class Subscribing {
         exclusive.close();
     }
 
-    void subscribe(List<Subscription> asked, SubscribeCallback callback) {
+    /**
+     * Handles a subscribe request.
+     *
+     * @param starts the offsets of its replays, or null if it has none
+     */
+    void subscribe(
+            List<Subscription> asked, @Nullable ReplayStarts starts, SubscribeCallback callback) {
         List<@Nullable Refusal> refusals = new ArrayList<>();
         List<Subscription> granted = new ArrayList<>();
         int total = subscriptions.size() + shared.size();
@@ -97,6 +106,13 @@ final class Subscribing {
             boolean isNew = !subscriptions.contains(filter) && !shared.contains(filter);
             if (refusal == null && isNew) {
                 refusal = admit(filter, total);
+            }
+            if (refusal == null
+                    && starts != null
+                    && subscription.replay() != null
+                    && !continues(subscription)) {
+                refusal = starts.refusal(subscription);
+                refusal = refusal == null ? admitReplay() : refusal;
             }
             if (refusal == null && subscription.exclusive()) {
                 refusal = exclusive.claim(filter);
@@ -121,10 +137,66 @@ final class Subscribing {
         for (Subscription subscription : granted) {
             if (subscription.filter().shared()) {
                 share(subscription, all);
-            } else {
-                subscribe(subscription, all);
+            } else if (subscription.replay() == null) {
+                subscribe(subscription, null, all);
             }
         }
+        // Replays come last, so that the other filters of the request keep their own beginning.
+        for (Subscription subscription : granted) {
+            if (subscription.replay() != null) {
+                subscribe(subscription, starts, all);
+            }
+        }
+    }
+
+    /**
+     * Returns true if an earlier connection has made this subscription, so that nothing changes.
+     */
+    private boolean continues(Subscription requested) {
+        return Rewind.withoutReplay(requested).equals(noted.get(requested.filter()));
+    }
+
+    private @Nullable Refusal admitReplay() {
+        if (journal.kept() && session.started() && !session.filterStarts().isEmpty()) {
+            saver.save(false); // Drops the starts that have been reached.
+        }
+        if (session.filterStarts().distinctStarts() >= MAX_UNREACHED_STARTS) {
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    "client '"
+                            + session.id()
+                            + "' has "
+                            + MAX_UNREACHED_STARTS
+                            + " replays or new subscriptions that have not caught up");
+        }
+        return session.context().delivery.services().memory().admit("a replay");
+    }
+
+    /**
+     * Begins a replay. Its events precede that of the subscription, so a crash between them leaves
+     * no subscription without its history.
+     *
+     * @param from the offsets at which the subscription would begin without a replay
+     * @return the offsets to save with the subscription
+     */
+    private Map<PartitionKey, Long> rewind(
+            Subscription replay, ReplayStarts starts, Map<PartitionKey, Long> from) {
+        noteInFlight(replay.filter());
+        Map<PartitionKey, Long> offsets =
+                new Rewind(
+                                session.context().delivery.feeds(),
+                                subscriptions,
+                                session.filterStarts(),
+                                places::rewind)
+                        .run(replay, starts);
+        session.rewound();
+        if (journal.kept()) {
+            journal.note(SessionEvents.filtersStart(session.filterStarts()));
+            saver.save(true);
+        }
+        Map<PartitionKey, Long> rewound = new HashMap<>(from);
+        rewound.replaceAll((partition, end) -> Math.min(end, offsets.getOrDefault(partition, end)));
+        return rewound;
     }
 
     /**
@@ -225,13 +297,17 @@ final class Subscribing {
         return every;
     }
 
-    private void subscribe(Subscription subscription, Confirmations all) {
+    private void subscribe(
+            Subscription requested, @Nullable ReplayStarts starts, Confirmations all) {
+        Subscription subscription = Rewind.withoutReplay(requested);
         boolean isNew = subscriptions.add(subscription);
-        boolean unchanged = subscription.equals(noted.get(subscription.filter()));
+        boolean unchanged = continues(requested);
         if (!unchanged) {
             saver.subscribed();
         }
-        Map<PartitionKey, Long> from = isNew ? begin(subscription.filter()) : Map.of();
+        Map<PartitionKey, Long> ends = isNew ? begin(subscription.filter()) : Map.of();
+        Map<PartitionKey, Long> from =
+                starts == null || unchanged ? ends : rewind(requested, starts, ends);
         RetainedDelivery.Wish wish = retained.take(subscription, isNew);
         Journal.Confirmation then =
                 refusal -> {
@@ -243,6 +319,9 @@ final class Subscribing {
                         retained.confirmed(wish);
                     } else {
                         retained.refused(wish);
+                    }
+                    if (starts != null) {
+                        session.proceed();
                     }
                 };
         if (unchanged) {
@@ -295,8 +374,8 @@ final class Subscribing {
     }
 
     /**
-     * Journals the QoS 1 messages in flight that a removed filter may match, because they would not
-     * be read from the log again after a crash.
+     * Journals the QoS 1 messages in flight that a removed or replaying filter may match, because
+     * they would not be read from the log again after a crash.
      */
     private void noteInFlight(AddressFilter filter) {
         if (!journal.kept() || filter.shared()) {

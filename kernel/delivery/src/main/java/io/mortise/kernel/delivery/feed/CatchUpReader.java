@@ -137,6 +137,13 @@ public final class CatchUpReader extends BacklogMerge.Input implements LogCursor
         finished = new HashSet<>(offsets);
     }
 
+    /** Returns those offsets of {@link #skipOffsets} that the reader has not passed yet. */
+    public Set<Long> skippedOffsetsAhead() {
+        Set<Long> ahead = new HashSet<>(finished);
+        ahead.removeIf(offset -> offset < position().recordOffset());
+        return ahead;
+    }
+
     /** Closes the reader. The result of a read in progress is discarded. */
     public void end() {
         ended = true;

@@ -4,6 +4,7 @@
 package io.mortise.protocol.mqtt.mapping;
 
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.ReplayStart;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,33 +15,45 @@ import java.util.List;
  * selects.
  *
  * @param exclusive true for {@code $exclusive/filter}
+ * @param replay the start in {@code $replay/START/filter}, or null
  */
-public record RequestedFilter(AddressFilter filter, boolean exclusive) {
+public record RequestedFilter(
+        AddressFilter filter, boolean exclusive, @Nullable ReplayStart replay) {
     static final String QUEUE = "$queue/";
     private static final String EXCLUSIVE = "$exclusive/";
     private static final String SHARE = "$share/";
-    private static final List<String> PREFIXES = List.of(QUEUE, EXCLUSIVE, SHARE);
+    private static final String REPLAY = "$replay/";
+    private static final List<String> PREFIXES = List.of(QUEUE, EXCLUSIVE, SHARE, REPLAY);
 
     /** Parses a Topic Filter. Returns null if it is invalid or combines two prefixes. */
     public static @Nullable RequestedFilter parse(String text) {
         if (text.startsWith(QUEUE)) {
-            return hasPrefix(text, QUEUE.length()) ? null : of(SHARE + text, false);
+            return hasPrefix(text, QUEUE.length()) ? null : of(SHARE + text, false, null);
         }
         if (text.startsWith(EXCLUSIVE)) {
             return hasPrefix(text, EXCLUSIVE.length())
                     ? null
-                    : of(text.substring(EXCLUSIVE.length()), true);
+                    : of(text.substring(EXCLUSIVE.length()), true, null);
         }
-        return of(text, false);
+        if (text.startsWith(REPLAY)) {
+            int end = text.indexOf('/', REPLAY.length());
+            ReplayStart start =
+                    end < 0 ? null : ReplaySyntax.parse(text.substring(REPLAY.length(), end));
+            return start == null || hasPrefix(text, end + 1)
+                    ? null
+                    : of(text.substring(end + 1), false, start);
+        }
+        return of(text, false, null);
     }
 
     private static boolean hasPrefix(String text, int index) {
         return PREFIXES.stream().anyMatch(prefix -> text.startsWith(prefix, index));
     }
 
-    private static @Nullable RequestedFilter of(String filter, boolean exclusive) {
+    private static @Nullable RequestedFilter of(
+            String filter, boolean exclusive, @Nullable ReplayStart replay) {
         return AddressFilter.fault(filter) == null
-                ? new RequestedFilter(new AddressFilter(filter), exclusive)
+                ? new RequestedFilter(new AddressFilter(filter), exclusive, replay)
                 : null;
     }
 }

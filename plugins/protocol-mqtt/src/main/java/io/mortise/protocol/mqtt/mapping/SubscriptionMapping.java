@@ -45,6 +45,7 @@ public final class SubscriptionMapping {
                 wish.isRetainAsPublished() || bridge,
                 RETAIN_HANDLING[wish.retainHandling()],
                 identifier,
-                requested.exclusive());
+                requested.exclusive(),
+                requested.replay());
     }
 }

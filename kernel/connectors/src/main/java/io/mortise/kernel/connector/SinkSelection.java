@@ -9,6 +9,7 @@ import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.connector.transform.MqttFields;
 import io.mortise.kernel.routing.AddressBuffer;
+import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.broker.AddressFilter;
@@ -53,11 +54,11 @@ final class SinkSelection {
     static List<SettingFault> faults(List<String> topics, Settings broker) {
         List<SettingFault> faults = new ArrayList<>();
         for (String filter : broker.list(ConnectorSettings.TOPICS_FILTER)) {
-            String fault =
-                    filter.startsWith("$")
-                            ? "topics that begin with $ are not stored"
-                            : AddressFilter.fault(filter);
             String first = filter.split("/", -1)[0];
+            String fault =
+                    AddressMapping.isReserved(first)
+                            ? "topics below " + first + " are not stored"
+                            : AddressFilter.fault(filter);
             boolean reachable =
                     topics.isEmpty()
                             || topics.contains(first)

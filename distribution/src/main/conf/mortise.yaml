@@ -150,7 +150,7 @@ plugins:
 #    audience: mortise
 #  protocol-mqtt:
 #    maxPacketBytes: 16777216        # the largest PUBLISH
-#    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH
+#    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH; follows maxPacketBytes if only that is set
 #    maxInboundTopicAliases: 64      # topic aliases that a client may set
 #    maxOutboundTopicAliases: 64     # and that its deliveries use, if it accepts them
 #    responseInformation: "responses/{client_id}" # told to clients that ask where their response topics begin

@@ -50,6 +50,16 @@ class MqttPluginTest {
                                 ShareStrategies.DEFAULT));
     }
 
+    @Test
+    void anExplicitPacketLimitAppliesToAllPacketsUnlessTheyHaveTheirOwn() throws IOException {
+        Map<String, String> values = defaults();
+        values.put("maxPacketBytes", "16777216");
+        assertThat(MqttSettings.from(new PluginConfig(values)).maxControlBytes())
+                .isEqualTo(16_777_216);
+        values.put("maxControlBytes", "4096");
+        assertThat(MqttSettings.from(new PluginConfig(values)).maxControlBytes()).isEqualTo(4_096);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "maxPacketBytes, 63",

@@ -35,11 +35,18 @@ public record MqttSettings(
         String responseInformation,
         ShareStrategies shareStrategies) {
 
+    // The descriptor has no defaults for these, because one depends on whether the other is set.
+    private static final int DEFAULT_MAX_PACKET_BYTES = 16 << 20;
+    private static final int DEFAULT_MAX_CONTROL_BYTES = 1 << 20;
+
     /** Reads the settings, refusing values that MQTT cannot express. */
     public static MqttSettings from(PluginConfig config) {
         return new MqttSettings(
-                (int) ranged(config, "maxPacketBytes", 64, 268_435_460),
-                (int) ranged(config, "maxControlBytes", 64, 268_435_460),
+                packetBytes(config, "maxPacketBytes", DEFAULT_MAX_PACKET_BYTES),
+                packetBytes(
+                        config,
+                        "maxControlBytes",
+                        packetBytes(config, "maxPacketBytes", DEFAULT_MAX_CONTROL_BYTES)),
                 (int) ranged(config, "receiveMaximum", 1, 65_535),
                 (int) ranged(config, "maxInflight", 1, 65_535),
                 ranged(config, "maxSessionExpirySeconds", 0, 0xFFFFFFFFL),
@@ -49,6 +56,10 @@ public record MqttSettings(
                 (int) ranged(config, "maxOutboundTopicAliases", 0, 65_535),
                 topicOrEmpty(config, "responseInformation"),
                 StrategySettings.from(config));
+    }
+
+    private static int packetBytes(PluginConfig config, String key, int unset) {
+        return config.optional(key) == null ? unset : (int) ranged(config, key, 64, 268_435_460);
     }
 
     private static String topicOrEmpty(PluginConfig config, String key) {

@@ -31,10 +31,9 @@ import java.util.Map;
 
 /** Subscriptions to {@code $replay/START/filter}. */
 class ReplaySubscriptionsTest {
-    private static final Instant START = Instant.now().minus(Duration.ofMinutes(210));
-
     @Test
     void historyFromEachKindOfStartPrecedesLiveMessages(@TempDir Path data) throws Exception {
+        Instant first = Instant.now().minus(Duration.ofMinutes(210));
         try (MqttBroker broker = MqttBroker.start(data);
                 var producer =
                         new KafkaProducer<>(
@@ -42,16 +41,16 @@ class ReplaySubscriptionsTest {
                                 new StringSerializer(),
                                 new StringSerializer())) {
             for (int hour = 0; hour < 4; hour++) {
-                long millis = START.plus(Duration.ofHours(hour)).toEpochMilli();
+                long millis = first.plus(Duration.ofHours(hour)).toEpochMilli();
                 producer.send(new ProducerRecord<>("factory", 0, millis, "temp", "" + hour)).get();
             }
         }
         try (MqttBroker broker = MqttBroker.start(data)) {
             assertThat(replay(broker, "earliest")).containsExactly("0", "1", "2", "3");
             assertThat(replay(broker, "2h")).containsExactly("2", "3");
-            assertThat(replay(broker, START.plusSeconds(1).toString()))
+            assertThat(replay(broker, first.plusSeconds(1).toString()))
                     .containsExactly("1", "2", "3");
-            assertThat(replay(broker, "time=" + START.toEpochMilli())).hasSize(4);
+            assertThat(replay(broker, "time=" + first.toEpochMilli())).hasSize(4);
             assertThat(replay(broker, "offset=3")).containsExactly("3");
             assertThat(replay(broker, "offset=999")).isEmpty();
             assertThat(replay(broker, "2999-01-01T00:00:00Z")).isEmpty();

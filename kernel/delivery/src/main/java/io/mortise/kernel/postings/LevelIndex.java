@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -49,7 +49,7 @@ public final class LevelIndex {
     private final Executor executor;
 
     // Guarded by this.
-    private final Map<Partition, Range> ranges = new IdentityHashMap<>();
+    private final Map<Partition, Range> ranges = new HashMap<>();
 
     /** The sorted numbers of the ranges that have each key. */
     private final IntObjectMap<int[]> rangesByKey = new IntObjectHashMap<>();

@@ -1,125 +1,142 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Configuration of a Mortise broker. The lines that begin with '#' and a key show the defaults.
-# An unknown key is refused at start, with its line and the nearest key that there is. Durations and sizes are numbers in
-# the unit that the key ends with, or have their own: 30s, 12h, 7d; 64kB, 16MB, 2GB (of 1024).
+# Configuration of a Mortise broker. Settings that are commented out show their default, or an example if they have none.
+# An unknown key stops the start; the error names its line and the most similar valid key.
+# A duration or size is a number in the unit that its key ends with, or has its own unit: 30s, 12h, 7d; 64kB, 16MB, 2GB
+# (powers of 1024).
 # Relative paths start in the folder that holds conf/; docs/administration/configuration.md lists the exceptions.
-# Environment variables win over this file: MORTISE_LISTENERS__MQTT__PORT is the port of listeners.mqtt.
+# Environment variables override this file. For example, MORTISE_LISTENERS__MQTT__PORT sets listeners.mqtt.port.
 
-# Where the broker keeps everything is told to the launcher: --data or MORTISE_DATA; the default is data/ beside conf/.
+# The data directory is not set here, but with --data or MORTISE_DATA. The default is data/ beside bin/.
 
-# This node in its cluster; fixed once there is data.
+# The id of this node in its cluster. It cannot be changed once the node has data.
 # nodeId: 0
 
-# What this node does. Nodes with fewer roles are not supported yet.
+# The roles of this node. Every node must have all three.
 # roles: [meta, journal, broker]
 
-# Threads that each protocol plugin gets for its connections; by default the smaller of 2 and the cores.
+# The number of threads that serve the connections of each protocol plugin. The default is 2, or 1 on a single core.
 # eventLoops: 2
 
-# Where clients reach the broker: loopback only, until there are users and security.anonymous is false.
+# The ports on which clients connect. An address other than loopback requires a user and security.anonymous: false.
 # See docs/administration/listeners.md.
 listeners:
 #  mqtt:
-#    enabled: true                   # false: its port stays closed
-#    bind: [127.0.0.1, "::1"]        # addresses; 0.0.0.0 is every IPv4 one
-#    port: 1883                      # each protocol's usual port
-#    advertised: broker.example:1883 # what clients are told, host or host:port; without it, where the listener is
-#    maxConnections: 100000          # at once; one more is closed as it comes
-#    tls:                            # PEM files, relative to the folder that holds conf/; without this section: plain
-#      certificate: conf/server.crt  # renewed files are used without a restart
+#    enabled: true                   # false keeps the port closed
+#    bind: [127.0.0.1, "::1"]        # the addresses to listen on; 0.0.0.0 means all IPv4 addresses
+#    port: 1883                      # the default is the protocol's standard port
+#    advertised: broker.example:1883 # the host or host:port that clients are told to connect to; by default that of the listener
+#    maxConnections: 100000          # the limit of concurrent connections; further ones are closed immediately
+#    tls:                            # PEM files, relative to the folder that holds conf/; omit this section for plain text
+#      certificate: conf/server.crt  # renewed files are loaded without a restart
 #      key: conf/server.key
-#      clients: conf/clients.crt     # authorities whose certificates clients may show instead of a password (AMQP: EXTERNAL)
-#      requireClientCertificate: false # true: no client without one
-#  mqtt-ws:                          # an example of one more listener: a name of your own, and the protocol
+#      clients: conf/clients.crt     # the authorities that issue client certificates. AMQP (EXTERNAL) and Kafka clients
+#                                    # can log in with such a certificate instead of a password
+#      requireClientCertificate: false # true refuses clients without a certificate
+#  mqtt-ws:                          # an example of an additional listener: choose a name, and set its protocol
 #    protocol: mqtt
 #    port: 8084
-#    websocket:                      # or just true
-#      path: /mqtt                   # without it: every path
-#      origins: [https://app.example] # web pages that may connect; without it all, but only local ones while security.anonymous is true
-#    proxyProtocol:                  # every connection begins with a PROXY header, version 1 or 2
-#      from: [10.0.0.0/8]            # and comes from one of these addresses
+#    websocket:                      # or 'websocket: true' for the defaults
+#      path: /mqtt                   # by default, every path is accepted
+#      origins: [https://app.example] # the web pages that may connect. By default all may, or only local ones
+#                                     # while security.anonymous is true
+#    proxyProtocol:                  # every connection must begin with a PROXY header, version 1 or 2
+#      from: [10.0.0.0/8]            # the addresses of the proxies; connections from others are closed
 #  kafka:
 #    bind: [127.0.0.1, "::1"]
 #    port: 9092
 #  amqp:
 #    bind: [127.0.0.1, "::1"]
 #    port: 5672
-#  amqp-management:                  # RabbitMQ's HTTP API, as rabbitmqadmin, exporters and Terraform speak it
+#  amqp-management:                  # RabbitMQ's management API, for rabbitmqadmin, exporters and Terraform
 #    bind: [127.0.0.1, "::1"]
 #    port: 15672
-#  amqp-prometheus:                  # metrics by RabbitMQ's names, for its dashboards
+#  amqp-prometheus:                  # metrics under RabbitMQ's names, for its dashboards
 #    bind: [127.0.0.1, "::1"]
 #    port: 15692
-#  rocketmq:                         # name server and broker in one; also listens two ports below (the VIP channel)
+#  rocketmq:                         # name server and broker; also listens two ports below, for the VIP channel
 #    bind: [127.0.0.1, "::1"]
-#    port: 9876                      # without this line, a free one if 9876 is taken
+#    port: 9876                      # if this is not set and 9876 is in use, a free port is chosen
 #  rocketmq-grpc:                    # for RocketMQ's 5.x clients
 #    bind: [127.0.0.1, "::1"]
-#    port: 8081                      # without this line, a free one if 8081 is taken
+#    port: 8081                      # if this is not set and 8081 is in use, a free port is chosen
 #  kafka-connect:                    # Kafka Connect's REST API, once the plugin connector-kafka-connect is installed
 #    bind: [127.0.0.1, "::1"]
 #    port: 8083
 #  admin:
 #    bind: [127.0.0.1, "::1"]
-#    port: 8080                      # also MQTT over WebSocket at /mqtt, for those whom an MQTT listener lets in; 'websocket: true' for all, false for nobody
+#    port: 8080                      # also serves MQTT over WebSocket at /mqtt, to clients that an MQTT listener would accept.
+#                                    # 'websocket: true' serves all clients, and 'websocket: false' none
 
 topics:
-  # In force where a topic has no value of its own; `mortise topic describe` shows both.
+  # These values apply where a topic sets none of its own. `mortise topic describe` shows both kinds.
   defaults:
 #    partitions: 4                   # at most 10000
-#    durability: DISK                # DISK forced to the device, OS handed to the system, MEMORY: in memory is enough
-#    storage.engine: segment         # which storage plugin keeps it (segment, memory, rocksdb); fixed when the topic is created
-#    retention.ms: 604800000         # -1: for ever
-#    retention.bytes: -1             # per partition; -1: no bound
-#    segment.bytes: 67108864         # about how much retention drops at once; 1 MB to 1 GB
-#    max.message.bytes: 1048588      # largest record batch of a Kafka client; another value also limits what others publish; at most 100 MB
+#    durability: DISK                # when a message is acknowledged: DISK (forced to the device),
+#                                    # OS (passed to the operating system) or MEMORY (in the broker's memory)
+#    storage.engine: segment         # segment, memory or rocksdb; changing this default does not move existing topics
+#    retention.ms: 604800000         # -1 means no time limit
+#    retention.bytes: -1             # per partition; -1 means no size limit
+#    segment.bytes: 67108864         # roughly how much retention deletes at a time; 1 MB to 1 GB
+#    max.message.bytes: 1048588      # the largest record batch of a Kafka client, at most 100 MB. A value other than
+#                                    # the default also limits the messages of other protocols
 #    message.timestamp.type: CreateTime # or LogAppendTime
-#    cleanup.policy: delete          # or compact: the last record of each key stays; or both
-  # Topics that come into being because someone uses them.
+#    cleanup.policy: delete          # delete, compact (keeps the last record of each key), or both
+  # Whether a topic is created when a client first uses it.
   autoCreate:
 #    enabled: true
-#    limit: 1000                     # per tenant, and twice as many for names unlike the others; the rest goes to the catch-all topic `mqtt`
+#    limit: 1000                     # per tenant; twice as many for names that are not part of a large series such as sensor-N.
+#                                    # Beyond it, MQTT messages go to the catch-all topic `mqtt`, and Kafka clients are refused
 
-# Messages that wait until they are due or committed. Beyond a limit, only that topic or tenant is refused.
+# Limits for messages that wait until they are due or committed. At a limit, new ones are refused only for that topic
+# or tenant.
 heldMessages:
-#  maxPerTopic: 20000000             # each message takes its size on disk, and 12 to 24 bytes of heap
+#  maxPerTopic: 20000000             # each message uses its size on disk, and 12 to 24 bytes of heap
 #  maxPerTenant: 100000000
 
-# Memory and housekeeping of the logs of this node.
+# The directories, memory and maintenance of this node's logs.
 logs:
-#  directories: []                   # more directories for logs, each on a disk of its own, e.g. [/disk2/mortise, /disk3/mortise]; a new partition goes
-#                                    # where the fewest are, data/ included, and stays there; a disk that fails takes only its own along.
-#                                    # Relative ones lie in the folder that holds conf/, and ~/ is the home folder. See docs/administration/disks.md
-#  ringBytes: 67108864               # memory for what was written last, all partitions together; who reads that needs no disk; from 1 MB, by default at most a third of the direct memory
-#  unwrittenBytes: 33554432          # accepted and not written yet, per storage engine and directory; beyond it producers wait; at most ringBytes, by default at most half
-#  snapshotBytes: 16777216           # a partition's state is kept after so much, so a start reads no more of it than that; from 1 MB
-#  producerExpirySeconds: 86400      # an idempotent Kafka producer that was silent for so long is forgotten
-#  retentionCheckSeconds: 30         # how often is looked for what retention lets go
-#  compactionCheckSeconds: 15        # how often is looked for what key compaction is worth it for
-#  compactionMapBytes: 25165824      # memory for the keys that one compaction takes in, while it runs; from 1 MB
+#  directories: []                   # log directories in addition to data/, one per disk, such as [/disk2/mortise, /disk3/mortise].
+#                                    # A new partition goes to the directory with the fewest, including data/, and stays there.
+#                                    # A failed disk affects only its own partitions. Relative paths start in the folder that
+#                                    # holds conf/, and ~/ is the home folder. See docs/administration/disks.md.
+#  ringBytes: 67108864               # the cache of the newest records of all partitions, which are read without the disk.
+#                                    # At least 1 MB; the default is limited to a third of the direct memory
+#  unwrittenBytes: 33554432          # the limit for accepted but unwritten data, per storage engine and directory; producers
+#                                    # wait beyond it. At most ringBytes; the default is limited to half of ringBytes
+#  snapshotBytes: 16777216           # a partition's state is saved after this much data, which limits what a start must read.
+#                                    # At least 1 MB
+#  producerExpirySeconds: 86400      # the idle time after which the state of an idempotent Kafka producer is deleted
+#  retentionCheckSeconds: 30         # the interval between retention checks
+#  compactionCheckSeconds: 15        # the interval between checks for logs to compact
+#  compactionMapBytes: 25165824      # the memory for the keys of a running compaction; at least 1 MB
 
-# Where persistent sessions are that nobody uses just now. They are always in logs of their own, and made anew from there.
+# Where the broker keeps persistent sessions that are not in use. Sessions are always stored in internal logs as well,
+# from which this index is rebuilt.
 state:
-#  index: memory                     # on the heap; rocksdb: in the plugin storage-rocksdb, so that very many sleeping sessions cost no heap and a start reads what is new only
+#  index: memory                     # memory keeps them on the heap. rocksdb keeps them in the plugin storage-rocksdb, so that
+#                                    # many idle sessions use no heap, and a start reads only the latest changes
 
 security:
-  # Clients that show no credential: let in, and judged by the rules. Must be false to listen beyond loopback, and there
-  # must be a user. A file users.yaml beside this one adds users and rules at start: see docs/administration/users-and-rules.md.
+  # Whether clients without credentials are accepted. The access rules still apply to them. To listen beyond loopback,
+  # this must be false and a user must exist. A file users.yaml beside this one adds users and rules at each start.
+  # See docs/administration/users-and-rules.md.
 #  anonymous: true
-  # With "authoritative", each start also removes the users and rules that users.yaml does not have, and resets passwords.
+  # With "authoritative", each start also removes the users and rules that are not in users.yaml, and resets passwords
+  # to those in the file.
 #  usersFile: additive
-  # Whether plugins that did not come with the broker must be signed by a key in keys/ beside this file (NAME.pem). A
-  # signature that fits no key there is refused in any case: see docs/administration/plugins.md.
+  # Whether plugins that are not shipped with the broker must be signed with a key in keys/NAME.pem, beside this file.
+  # A signature that matches none of these keys is always refused. See docs/administration/plugins.md.
 #  requireSignedPlugins: false
 
-# Who carries the metadata. With ratis, nodes share topics, users and rules; each partition is still kept by the one node that
-# created it, and is not replicated yet. A node with data becomes the first of a group by this section alone, and never goes back.
+# How the metadata is stored. With ratis, several nodes share topics, users and rules, but partitions are not replicated:
+# each stays on the node that created it. For replication, use the section 'cluster' instead. A node that has data becomes
+# the first of a group without further steps, and cannot return to local. See docs/administration/several-nodes.md.
 metadata:
-#  carrier: local                    # a log on this disk; ratis: Apache Ratis, for two nodes and more
-#  clusterId: 22 characters          # ratis: the same on every node; cluster.id in data/meta.properties of the first
-#  peers: [0@host0:9100, 1@host1:9100, 2@host2:9100] # ratis: every node; the ports must be closed to strangers
+#  carrier: local                    # local is a log on this node's disk; ratis is Apache Ratis, for two or more nodes
+#  clusterId: 22 characters          # for ratis; on every node, the cluster.id from the first node's data/meta.properties
+#  peers: [0@host0:9100, 1@host1:9100, 2@host2:9100] # for ratis; all nodes. Block these ports for all other hosts
 
 # An example of a cluster of three or five nodes that replicate all data. The section is the same on every node; only
 # nodeId differs. It cannot be combined with 'metadata.carrier: ratis'. See docs/administration/configuration.md.
@@ -130,31 +147,33 @@ metadata:
 #  maxRaftLogBytes: 1GB              # the Raft log that is kept for an absent node; beyond it, that node copies the logs
 #  copyBytesPerSecond: 100MB         # the rate of such a copy, which must exceed the rate at which clients write
 
-# What settings of connectors may refer to instead of holding a secret, as ${file:db.properties:password} and
-# ${env:MORTISE_SECRET_DB}. Who may create a connector may use all of it: see docs/connectors/README.md.
+# The secrets that connector settings may refer to, as in ${file:db.properties:password} or ${env:MORTISE_SECRET_DB}.
+# Anyone who may create a connector can use all of them. See docs/connectors/README.md.
 connectors:
-#  secretDirectories: [conf/secrets]  # files below these, by default the folder secrets beside this file
-#  secretVariables: [MORTISE_SECRET_] # environment variables whose names begin so
+#  secretDirectories: [conf/secrets]  # files below these directories; by default the folder secrets beside this file
+#  secretVariables: [MORTISE_SECRET_] # environment variables with these prefixes
 
-# What the broker tells about itself: see docs/administration/monitoring.md.
+# Status topics and alarms. See docs/administration/monitoring.md.
 monitoring:
-#  sysIntervalSeconds: 10            # how often the MQTT topics below $SYS/broker/ are brought up to date; 0: there are none
+#  sysIntervalSeconds: 10            # the interval between updates of the MQTT topics below $SYS/broker/; 0 disables them
 #  oldTransactionSeconds: 300        # an open transaction of this age raises an alarm
 
-# Settings of plugins, by their id; each plugin's README lists them.
+# The settings of each plugin, under its id. The plugin's README lists them.
 plugins:
 #  auth-builtin:
 #    iterations: 210000
-#  auth-jwt:                         # JSON Web Tokens as passwords; runs only where this is here
-#    keys: https://id.example/jwks   # or file:/etc/mortise/issuer.pem; or instead of it `secret`
+#  auth-jwt:                         # JSON Web Tokens as passwords; the plugin runs only if this section is present
+#    keys: https://id.example/jwks   # or file:/etc/mortise/issuer.pem; set `secret` instead for HMAC
 #    audience: mortise
 #  protocol-mqtt:
 #    maxPacketBytes: 16777216        # the largest PUBLISH
-#    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH; follows maxPacketBytes if only that is set
-#    maxInboundTopicAliases: 64      # topic aliases that a client may set
-#    maxOutboundTopicAliases: 64     # and that its deliveries use, if it accepts them
-#    responseInformation: "responses/{client_id}" # told to clients that ask where their response topics begin
-#    sharedStrategy: round_robin     # for shared subscriptions; or sticky, hash_clientid, hash_topic
-#    sharedGroupStrategies: "billing=hash_clientid, standby=sticky"
-#  tracing-otlp:                     # spans for OpenTelemetry; runs only where this is here: docs/administration/tracing.md
+#    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH.
+#                                    # If only maxPacketBytes is set, this takes its value
+#    maxInboundTopicAliases: 64      # the number of topic aliases that a client may set
+#    maxOutboundTopicAliases: 64     # the number of topic aliases in deliveries to a client that accepts them
+#    responseInformation: "responses/{client_id}" # the prefix of response topics, sent to clients that request it
+#    sharedStrategy: round_robin     # how a shared subscription selects a member; or sticky, hash_clientid, hash_topic
+#    sharedGroupStrategies: "billing=hash_clientid, standby=sticky" # an example of strategies for single groups
+#  tracing-otlp:                     # exports spans to OpenTelemetry; the plugin runs only if this section is present.
+#                                    # See docs/administration/tracing.md
 #    endpoint: http://collector:4318

@@ -3,9 +3,15 @@
 package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.time.Duration;
 
 /** The {@code session} commands, which inspect and delete persistent MQTT sessions. */
 @Command(
@@ -15,7 +21,8 @@ import picocli.CommandLine.Parameters;
         subcommands = {
             SessionCommands.List.class,
             SessionCommands.Describe.class,
-            SessionCommands.Delete.class
+            SessionCommands.Delete.class,
+            SessionCommands.Prune.class
         })
 final class SessionCommands {
     private SessionCommands() {}
@@ -107,6 +114,60 @@ final class SessionCommands {
         void run(ControlClient broker) {
             broker.delete("/sessions/" + encoded(id));
             out().println("session '" + Printable.line(id) + "' is deleted");
+        }
+    }
+
+    @Command(name = "prune", description = "Deletes the sessions that meet all given conditions.")
+    static final class Prune extends BrokerCommand {
+        @Option(
+                names = "--prefix",
+                paramLabel = "TEXT",
+                description = "The beginning of the client id.")
+        private @Nullable String prefix;
+
+        @Option(
+                names = "--pattern",
+                paramLabel = "PATTERN",
+                description = "The whole client id; * matches any text, ? one character.")
+        private @Nullable String pattern;
+
+        @Option(names = "--user", paramLabel = "NAME", description = "The user who connected last.")
+        private @Nullable String user;
+
+        @Option(
+                names = "--disconnected-for",
+                paramLabel = "DURATION",
+                converter = Moment.DurationConverter.class,
+                description = "The minimum time since the last connection ended, such as 30d.")
+        private @Nullable Duration disconnected;
+
+        @Option(
+                names = "--include-connected",
+                description = "Also deletes sessions whose client is connected, and closes it.")
+        private boolean includeConnected;
+
+        @Option(names = "--dry-run", description = "Counts the sessions and deletes nothing.")
+        private boolean dryRun;
+
+        @Override
+        void run(ControlClient broker) {
+            ObjectNode filter = ControlClient.MAPPER.createObjectNode();
+            filter.put("prefix", prefix).put("pattern", pattern).put("user", user);
+            filter.put(
+                    "disconnectedSeconds", disconnected == null ? null : disconnected.toSeconds());
+            filter.put("includeConnected", includeConnected).put("dryRun", dryRun);
+            filter.removeNulls();
+            JsonNode answer = broker.send("POST", "/sessions/delete", filter);
+            long count = answer.path("sessions").asLong();
+            JsonNode examples = answer.path("examples");
+            examples.forEach(id -> out().println(Printable.line(id.asText())));
+            if (dryRun && count > examples.size()) {
+                out().println("and " + (count - examples.size()) + " more");
+            }
+            out().println(
+                            (dryRun ? "would delete " : "deleted ")
+                                    + count
+                                    + (count == 1 ? " session" : " sessions"));
         }
     }
 }

@@ -62,6 +62,12 @@ final class LiveApi implements AutoCloseable {
     private final Set<String> answered = ConcurrentHashMap.newKeySet();
 
     LiveApi(Path data, String... morePlugins) throws IOException, InterruptedException {
+        this("", data, morePlugins);
+    }
+
+    /** Starts a broker with further sections of mortise.yaml, each ending with a line break. */
+    LiveApi(String config, Path data, String... morePlugins)
+            throws IOException, InterruptedException {
         List<String> plugins =
                 new ArrayList<>(
                         List.of(
@@ -77,11 +83,12 @@ final class LiveApi implements AutoCloseable {
                 EmbeddedBroker.builder(data)
                         .plugins(plugins.toArray(String[]::new))
                         .config(
-                                """
-                                plugins:
-                                  auth-builtin: {iterations: 10000}
-                                  protocol-kafka: {group.initial.rebalance.delay.ms: 0}
-                                """)
+                                config
+                                        + """
+                                        plugins:
+                                          auth-builtin: {iterations: 10000}
+                                          protocol-kafka: {group.initial.rebalance.delay.ms: 0}
+                                        """)
                         .start();
         this.owner = "Bearer " + Files.readString(data.resolve("admin.token")).trim();
         ApiContract known = CONTRACT.get();

@@ -147,6 +147,7 @@ class OpenApiTest {
         getAll(client, "/sessions", "/sessions/pump");
         api.call(200, "DELETE", client, "");
         api.call(200, "DELETE", "/sessions/pump", "");
+        api.post("/sessions/delete", "{'prefix': 'pump', 'dryRun': true}");
     }
 
     private static void groups() {

@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
 public final class RequestAudit {
     private static final String MESSAGES = "/api/v1/messages";
     private static final String PLUGINS = "/api/v1/plugins";
+    private static final String DELETE_SESSIONS = "/api/v1/sessions/delete";
     private static final Pattern RESET = Pattern.compile("/api/v1/groups/[^/]+/reset");
     private static final Set<String> CHECKS =
             Set.of("/api/v1/connectors/validate", PLUGINS + "/verify");
@@ -90,12 +91,17 @@ public final class RequestAudit {
     }
 
     /**
-     * Returns true for a read-only request. Only a group reset honours {@code preview}; other
-     * routes may ignore their body and make the change.
+     * Returns true for a read-only request. Only a group reset honours {@code preview}, and only
+     * the deletion of sessions {@code dryRun}; other routes may ignore their body and make the
+     * change.
      */
     private static boolean changesNothing(Request request) {
         if (!request.method().equals("POST")) {
             return request.method().equals("GET");
+        }
+        if (request.path().equals(DELETE_SESSIONS)) {
+            ObjectNode filter = object(request.body());
+            return filter != null && filter.path("dryRun").booleanValue();
         }
         ObjectNode reset = RESET.matcher(request.path()).matches() ? object(request.body()) : null;
         return CHECKS.contains(request.path())
@@ -120,6 +126,11 @@ public final class RequestAudit {
         }
         if (!done) {
             return body.retain("name");
+        }
+        ObjectNode outcome =
+                request.path().equals(DELETE_SESSIONS) ? object(response.body()) : null;
+        if (outcome != null) {
+            body.setAll(outcome);
         }
         SECRETS.stream().filter(body::has).forEach(name -> body.put(name, HIDDEN));
         // Any connector setting may contain a secret, for example in a URL.

@@ -7,6 +7,7 @@ import io.mortise.kernel.session.SessionContents;
 import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.session.SessionDirectory;
 import io.mortise.kernel.session.SessionDirectory.SessionState;
+import io.mortise.kernel.session.SessionFilter;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Message;
@@ -22,11 +23,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.LongAdder;
 
 /** {@code /sessions}: persistent sessions and their pending messages. */
 public final class SessionRoutes {
     private static final long FOR_EVER = 0xFFFF_FFFFL;
     private static final int MAX_IN_FLIGHT_SHOWN = 1_000;
+    private static final int MAX_EXAMPLES = 20;
+    private static final int MAX_PATTERN_LENGTH = 256;
 
     private final SessionDirectory sessions;
     private final QueueRegistry queues;
@@ -43,6 +49,7 @@ public final class SessionRoutes {
         router.route(
                 "GET", "/sessions/{name}", Right.toBroker(Operation.DESCRIBE), routes::details);
         router.route("DELETE", "/sessions/{name}", Right.toEndClients(), routes::delete);
+        router.route("POST", "/sessions/delete", Right.CHECKED_BY_HANDLER, routes::deleteMatching);
     }
 
     private Object list(AdminCall call) {
@@ -92,6 +99,59 @@ public final class SessionRoutes {
     private @Nullable Object delete(AdminCall call) {
         sessions.delete(call.tenant(), existing(call).clientId());
         return null;
+    }
+
+    private Object deleteMatching(AdminCall call) {
+        call.query();
+        AdminCall.Body body =
+                call.body(
+                        "prefix",
+                        "pattern",
+                        "user",
+                        "disconnectedSeconds",
+                        "includeConnected",
+                        "dryRun");
+        if (!body.flag("dryRun")) {
+            Right.toEndClients().check(call);
+            return Map.of("sessions", sessions.deleteMatching(call.tenant(), filter(body)));
+        }
+        Right.toBroker(Operation.DESCRIBE).check(call);
+        var count = new LongAdder();
+        var examples = new TreeSet<String>();
+        sessions.eachMatching(
+                call.tenant(),
+                filter(body),
+                id -> {
+                    count.increment();
+                    if (examples.add(id) && examples.size() > MAX_EXAMPLES) {
+                        examples.pollLast();
+                    }
+                });
+        return Map.of("sessions", count.sum(), "examples", examples);
+    }
+
+    private static SessionFilter filter(AdminCall.Body body) {
+        String prefix = Objects.requireNonNullElse(body.optional("prefix"), "");
+        String pattern = body.optional("pattern");
+        String user = body.optional("user");
+        int seconds = body.integer("disconnectedSeconds", 0);
+        boolean includeConnected = body.flag("includeConnected");
+        if (seconds < 0) {
+            throw AdminCall.invalid("'disconnectedSeconds' must not be negative");
+        }
+        if (prefix.isEmpty() && pattern == null && user == null && seconds == 0) {
+            throw AdminCall.invalid(
+                    "give a prefix, a pattern, a user or a time since the disconnection; the"
+                            + " pattern * selects all sessions");
+        }
+        if (pattern != null && pattern.length() > MAX_PATTERN_LENGTH) {
+            throw AdminCall.invalid(
+                    "'pattern' has more than " + MAX_PATTERN_LENGTH + " characters");
+        }
+        if (includeConnected && seconds > 0) {
+            throw AdminCall.invalid("a time since the disconnection excludes connected sessions");
+        }
+        return new SessionFilter(prefix, pattern, user, seconds * 1_000L, includeConnected);
     }
 
     /** Describes a Will. Includes its payload only if the caller may read the Will's topic. */

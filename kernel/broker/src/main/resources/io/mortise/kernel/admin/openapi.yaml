@@ -513,6 +513,40 @@ paths:
                   next: {$ref: '#/components/schemas/Next'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /sessions/delete:
+    post:
+      operationId: deleteSessions
+      tags: [clients]
+      summary: Delete or count the sessions that match a filter
+      description: A session must meet all conditions, and at least one is required. Pending wills are published. Needs `delete` on the cluster resource `clients`; a dry run needs `describe` on the cluster resource `broker` instead.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                prefix: {type: string, description: The literal beginning of the client id}
+                pattern: {type: string, maxLength: 256, description: 'The whole client id, in which `*` matches any text and `?` one character'}
+                user: {type: string, description: The user who connected last}
+                disconnectedSeconds: {type: integer, minimum: 0, description: The minimum time since the last connection ended}
+                includeConnected: {type: boolean, default: false, description: 'Also selects sessions whose client is connected, and closes these clients'}
+                dryRun: {type: boolean, default: false, description: Counts the sessions and deletes nothing}
+              additionalProperties: false
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sessions]
+                properties:
+                  sessions: {type: integer, format: int64, description: 'The number of sessions that were deleted, or that match in a dry run'}
+                  examples: {type: array, items: {type: string}, description: The first 20 client ids of a dry run}
+        default: {$ref: '#/components/responses/Refused'}
+
   /sessions/{name}:
     parameters: [{$ref: '#/components/parameters/name'}]
     get:

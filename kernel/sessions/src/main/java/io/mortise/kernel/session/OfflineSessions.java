@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Publishes the wills of stored sessions without a connection, and deletes these sessions when they
@@ -280,8 +281,22 @@ final class OfflineSessions {
 
     /** Deletes a session before it expires, as soon as its current owner has released it. */
     CompletionStage<Void> delete(String key) {
-        Deletion deletion = new Deletion(key);
+        Deletion deletion = new Deletion(key, _ -> true);
         slots.claim(key, deletion);
+        return deletion.done.thenAccept(_ -> {});
+    }
+
+    /**
+     * Deletes a session if it has no owner and meets a condition, which is tested while no client
+     * can open the session. Completes with true if the session was deleted.
+     */
+    CompletionStage<Boolean> deleteIfIdle(
+            String key, Predicate<@Nullable StoredSession> condition) {
+        Deletion deletion = new Deletion(key, condition);
+        if (!slots.claimIdle(key, deletion)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        deletion.granted();
         return deletion.done;
     }
 
@@ -290,9 +305,12 @@ final class OfflineSessions {
      */
     private final class Deletion implements SessionOwnership.Claim {
         private final String key;
-        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final Predicate<@Nullable StoredSession> condition;
+        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+        private boolean selected;
 
-        Deletion(String key) {
+        Deletion(String key, Predicate<@Nullable StoredSession> condition) {
+            this.condition = condition;
             this.key = key;
         }
 
@@ -311,6 +329,7 @@ final class OfflineSessions {
             try {
                 log.pin(key, this);
                 due = due(key);
+                selected = log.with(key, condition::test);
             } catch (UncheckedIOException | IllegalStateException failed) {
                 end(
                         new Refusal(
@@ -318,7 +337,9 @@ final class OfflineSessions {
                                 "the session cannot be read: " + failed));
                 return;
             }
-            if (due == null || due.will() == null) {
+            if (!selected) {
+                end(null);
+            } else if (due == null || due.will() == null) {
                 forget();
             } else {
                 publishWill(key, due.publisher(key), due.will(), this::forget);
@@ -341,7 +362,7 @@ final class OfflineSessions {
             log.unpin(key, this);
             slots.release(key, this);
             if (refusal == null) {
-                done.complete(null);
+                done.complete(selected);
             } else {
                 done.completeExceptionally(new RefusedException(refusal));
             }

@@ -281,6 +281,20 @@ public final class SessionDirectory {
         registry.delete(StateLog.key(tenant, clientId)).toCompletableFuture().join();
     }
 
+    /** Visits the client ids of the sessions that match a filter, in no particular order. */
+    public void eachMatching(TenantId tenant, SessionFilter filter, Consumer<String> visitor) {
+        new FilteredDeletion(registry, tenant, filter, clock.wallMillis())
+                .eachMatch(key -> visitor.accept(StateLog.id(key)));
+    }
+
+    /**
+     * Deletes the sessions that match a filter as {@link #delete} does, and returns their number.
+     * Unless the filter includes connected sessions, one whose client returns meanwhile is kept.
+     */
+    public long deleteMatching(TenantId tenant, SessionFilter filter) {
+        return new FilteredDeletion(registry, tenant, filter, clock.wallMillis()).delete();
+    }
+
     private SessionState state(
             String clientId,
             StoredSession stored,

@@ -43,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -356,6 +357,14 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                     new Refusal(Reason.UNKNOWN_RESOURCE, "an operator has deleted the session"));
         }
         return offline.delete(key);
+    }
+
+    /** See {@link OfflineSessions#deleteIfIdle}. */
+    CompletionStage<Boolean> deleteIfDisconnected(
+            String key, Predicate<@Nullable StoredSession> condition) {
+        return usable(key)
+                ? offline.deleteIfIdle(key, condition)
+                : CompletableFuture.failedFuture(new RefusedException(NOT_READY));
     }
 
     /**

@@ -1,0 +1,120 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * One pass over a tenant's sessions that finds or deletes those that match a filter. Idle sessions
+ * are streamed, so the memory does not grow with their number. Blocks; not thread-safe.
+ */
+final class FilteredDeletion {
+    /** The maximum number of deletions that are not durable yet. */
+    private static final int MAX_PENDING = 2_000;
+
+    private final SessionRegistry registry;
+    private final StateLog<StoredSession> log;
+    private final String keyPrefix;
+    private final SessionFilter filter;
+    private final long nowMillis;
+    private final Queue<CompletableFuture<Boolean>> pending = new ArrayDeque<>();
+    private long deleted;
+
+    FilteredDeletion(
+            SessionRegistry registry, TenantId tenant, SessionFilter filter, long nowMillis) {
+        this.registry = registry;
+        this.log = registry.log();
+        this.keyPrefix = StateLog.key(tenant, "");
+        this.filter = filter;
+        this.nowMillis = nowMillis;
+    }
+
+    /** Visits the keys of the matching sessions. */
+    void eachMatch(Consumer<String> visitor) {
+        requireLoaded();
+        // A session that is in use can also have a row in the index, and must be visited once.
+        Set<String> inUse = new HashSet<>();
+        for (StateLog.Shard<StoredSession> shard : log.shards()) {
+            log.each(shard, (key, _) -> inUse.add(key));
+        }
+        Consumer<String> ifMatching =
+                key -> {
+                    if (matches(key)) {
+                        visitor.accept(key);
+                    }
+                };
+        inUse.forEach(ifMatching);
+        log.eachKey(
+                key -> {
+                    if (!inUse.contains(key)) {
+                        ifMatching.accept(key);
+                    }
+                });
+        requireLoaded();
+    }
+
+    private void requireLoaded() {
+        if (!log.readable()) {
+            throw new RefusedException(
+                    Reason.NOT_READY, "not all sessions are loaded; try again later");
+        }
+    }
+
+    private boolean matches(String key) {
+        return key.startsWith(keyPrefix)
+                && filter.matchesId(StateLog.id(key))
+                && log.with(key, this::matches);
+    }
+
+    private boolean matches(@Nullable StoredSession stored) {
+        return filter.matchesState(stored, nowMillis);
+    }
+
+    /** Deletes the matching sessions, and returns their number once that is durable. */
+    long delete() {
+        try {
+            eachMatch(
+                    key -> {
+                        awaitPending(MAX_PENDING - 1);
+                        pending.add(delete(key).toCompletableFuture());
+                    });
+            awaitPending(0);
+            return deleted;
+        } catch (RefusedException refused) {
+            throw new RefusedException(
+                    refused.refusal().reason(),
+                    "stopped after deleting at least %d sessions: %s"
+                            .formatted(deleted, refused.refusal().message()));
+        }
+    }
+
+    private CompletionStage<Boolean> delete(String key) {
+        return filter.includeConnected()
+                ? registry.delete(key).thenApply(_ -> true)
+                : registry.deleteIfDisconnected(key, this::matches);
+    }
+
+    private void awaitPending(int maxRemaining) {
+        while (pending.size() > maxRemaining) {
+            try {
+                deleted += pending.remove().join() ? 1 : 0;
+            } catch (CompletionException failed) {
+                throw failed.getCause() instanceof RefusedException refused ? refused : failed;
+            }
+        }
+    }
+}

@@ -158,6 +158,14 @@ monitoring:
 #  sysIntervalSeconds: 10            # the interval between updates of the MQTT topics below $SYS/broker/; 0 disables them
 #  oldTransactionSeconds: 300        # an open transaction of this age raises an alarm
 
+# MQTT clients: see docs/administration/fleets.md.
+clients:
+#  flapping:
+#    enabled: false                  # bans client ids that connect too often
+#    maxConnects: 15                 # allowed in one window
+#    windowSeconds: 60
+#    banSeconds: 300
+
 # The settings of each plugin, under its id. The plugin's README lists them.
 plugins:
 #  auth-builtin:

@@ -51,6 +51,11 @@ public interface ProtocolContext extends PluginContext {
         return _ -> CompletableFuture.completedFuture(null); // default without an audit log
     }
 
+    /** Returns the means by which operators control and observe individual clients. */
+    default ClientSupervision supervision() {
+        return ClientSupervision.none(); // default for a broker without administration
+    }
+
     /**
      * Opens the listener that the specification names, on the addresses configured for it in
      * mortise.yaml. Also opens every listener in that file that has this name as its {@code

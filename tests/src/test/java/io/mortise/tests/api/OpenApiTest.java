@@ -148,6 +148,9 @@ class OpenApiTest {
         api.call(200, "DELETE", client, "");
         api.call(200, "DELETE", "/sessions/pump", "");
         api.post("/sessions/delete", "{'prefix': 'pump', 'dryRun': true}");
+        api.call(200, "PUT", "/bans/client/pump", "{'reason': 'leaks', 'seconds': 60}");
+        api.get("/bans");
+        api.call(200, "DELETE", "/bans/client/pump", "");
     }
 
     private static void groups() {

@@ -5,8 +5,8 @@
  * Bodies are JSON; a refusal is {@code {"reason": ..., "message": ...}}. The resource {@code
  * openapi.yaml} in this package describes every route ({@code OpenApiTest}).
  *
- * <p>Imports {@code audit}, {@code backup}, {@code cluster}, {@code config}, {@code connector},
- * {@code delivery.append}, {@code delivery.lookup}, {@code delivery.loop}, {@code
+ * <p>Imports {@code audit}, {@code backup}, {@code client}, {@code cluster}, {@code config}, {@code
+ * connector}, {@code delivery.append}, {@code delivery.lookup}, {@code delivery.loop}, {@code
  * delivery.message}, {@code directory}, {@code held}, {@code listener}, {@code metadata}, {@code
  * metrics}, {@code partition}, {@code queue}, {@code routing}, {@code runtime}, {@code security},
  * {@code session}, {@code topic}.

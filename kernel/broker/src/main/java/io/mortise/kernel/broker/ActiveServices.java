@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.admin.BackupRoutes;
+import io.mortise.kernel.admin.BanRoutes;
 import io.mortise.kernel.admin.ClientRoutes;
 import io.mortise.kernel.admin.ClusterRoutes;
 import io.mortise.kernel.admin.ConnectorPluginRoutes;
@@ -27,8 +28,10 @@ import io.mortise.kernel.admin.TopicRoutes;
 import io.mortise.kernel.admin.TransactionRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
+import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.ClientsConfig;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
@@ -340,6 +343,7 @@ final class ActiveServices {
         TenantRoutes.add(admin, metadata, protocols);
         ClientRoutes.add(admin, listeners, sessions.directory());
         SessionRoutes.add(admin, sessions.directory(), queues);
+        ClientSupervisor supervisor = openSupervision(admin);
         GroupRoutes.add(admin, protocols, topics);
         QueueRoutes.add(admin, queues, topics, browser, protocols);
         int loops = options.config().eventLoops();
@@ -357,6 +361,7 @@ final class ActiveServices {
                         ofPlugins::begin,
                         accessControl,
                         admin.audit(),
+                        supervisor,
                         listeners,
                         protocols);
         plugins.register(ProtocolActivator.protocols(offered, loops));
@@ -372,6 +377,16 @@ final class ActiveServices {
         openControl(admin, requests);
         closings.push(readiness::stopping);
         readiness.started();
+    }
+
+    private ClientSupervisor openSupervision(AdminRouter admin) {
+        ClientsConfig clients = options.config().clients();
+        var supervisor =
+                closings.add(
+                        new ClientSupervisor(clients, metadata, clock, scheduler, metrics.kernel()),
+                        ClientSupervisor::close);
+        BanRoutes.add(admin, supervisor.bans(), clients.flapping(), clock);
+        return supervisor;
     }
 
     private void openMonitoring(SessionRegistry sessions, AdminRouter admin) {

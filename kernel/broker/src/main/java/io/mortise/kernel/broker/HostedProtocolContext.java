@@ -12,6 +12,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.ProtocolContext;
@@ -71,6 +72,11 @@ class HostedProtocolContext extends HostedContext implements ProtocolContext {
     @Override
     public final Audit audit() {
         return services.audit();
+    }
+
+    @Override
+    public final ClientSupervision supervision() {
+        return services.supervision();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.transaction.Transaction;
@@ -20,5 +21,6 @@ record ProtocolServices(
         Supplier<Transaction> transactions,
         AccessControl accessControl,
         Audit audit,
+        ClientSupervision supervision,
         Listeners listeners,
         RunningProtocols running) {}

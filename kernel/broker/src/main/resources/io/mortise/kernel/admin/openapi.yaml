@@ -593,6 +593,67 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /bans:
+    get:
+      operationId: listBans
+      tags: [clients]
+      summary: List the bans of MQTT clients
+      description: 'Lists the bans of the tenant, and those of addresses, which apply to all tenants. `search` also matches the reason. Needs `describe` on the cluster resource `broker`.'
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/after'}
+        - {$ref: '#/components/parameters/search'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [bans, next, flapping]
+                properties:
+                  bans: {type: array, items: {$ref: '#/components/schemas/Ban'}}
+                  next: {$ref: '#/components/schemas/Next'}
+                  flapping:
+                    type: object
+                    description: The settings `clients.flapping`
+                    required: [enabled, maxConnects, windowSeconds, banSeconds]
+                    properties: {enabled: {type: boolean}, maxConnects: {type: integer}, windowSeconds: {type: integer}, banSeconds: {type: integer}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /bans/{type}/{name}:
+    parameters:
+      - {name: type, in: path, required: true, schema: {type: string, enum: [client, user, address]}}
+      - {name: name, in: path, required: true, schema: {type: string, maxLength: 512}, description: 'A client id, a user name, an IP address, or a network such as `10.0.0.0/8`'}
+    put:
+      operationId: putBan
+      tags: [clients]
+      summary: Add or replace a ban
+      description: Disconnects the matching MQTT clients and refuses them from then on. Needs `delete` on the cluster resource `clients`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                reason: {type: string, maxLength: 512, description: A note for operators. It is not sent to the client}
+                seconds: {type: integer, minimum: 1, description: 'The duration. If omitted, the ban is permanent'}
+              additionalProperties: false
+      responses:
+        '200': {description: The ban, content: {application/json: {schema: {$ref: '#/components/schemas/Ban'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: removeBan
+      tags: [clients]
+      summary: Remove a ban
+      description: Needs `delete` on the cluster resource `clients`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
   /groups:
     get:
       operationId: listGroups
@@ -1890,6 +1951,16 @@ components:
       type: object
       additionalProperties: {type: [string, number, boolean, array, 'null']}
       description: A list value is joined with commas. Null selects the default
+    Ban:
+      type: object
+      required: [type, name, reason, by, created, expires]
+      properties:
+        type: {type: string, enum: [client, user, address]}
+        name: {type: string}
+        reason: {type: string}
+        by: {type: [string, 'null'], description: 'The user who added the ban, or null if the client was flapping'}
+        created: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
+        expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since the Unix epoch, or null for a permanent ban'}
     Identity:
       type: object
       required: [user, tenant, role, owner, expires]

@@ -25,6 +25,7 @@ import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.transaction.Transaction;
@@ -125,6 +126,7 @@ final class HostHarness implements AutoCloseable {
                                 () -> absent(Transaction.class),
                                 absent(AccessControl.class),
                                 absent(Audit.class),
+                                ClientSupervision.none(),
                                 listeners,
                                 new RunningProtocols()),
                         2));

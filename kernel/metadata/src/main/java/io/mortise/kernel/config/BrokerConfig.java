@@ -27,6 +27,7 @@ import java.util.Map;
  *     #IN_MEMORY}
  * @param stateIndexWhere the file and line of {@code stateIndex}, for error messages
  * @param cluster the cluster that this node belongs to, or null for a single node
+ * @param clients the supervision of MQTT clients
  */
 public record BrokerConfig(
         int nodeId,
@@ -45,7 +46,8 @@ public record BrokerConfig(
         boolean requireSignedPlugins,
         String stateIndex,
         String stateIndexWhere,
-        @Nullable ClusterConfig cluster) {
+        @Nullable ClusterConfig cluster,
+        ClientsConfig clients) {
     /** The value of {@code state.index} that keeps everything on the heap. */
     public static final String IN_MEMORY = "memory";
 
@@ -89,7 +91,8 @@ public record BrokerConfig(
                 requireSignedPlugins,
                 stateIndex,
                 stateIndexWhere,
-                null);
+                null,
+                ClientsConfig.DEFAULT);
     }
 
     /**
@@ -168,7 +171,8 @@ public record BrokerConfig(
                 requireSignedPlugins,
                 stateIndex,
                 stateIndexWhere,
-                null);
+                null,
+                clients);
     }
 
     /** Returns a plugin's settings, which are empty if it has none. */

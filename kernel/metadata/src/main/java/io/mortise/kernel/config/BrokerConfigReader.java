@@ -61,6 +61,7 @@ public final class BrokerConfigReader {
         Map<String, PluginSection> plugins = plugins(root.section("plugins"));
         ConnectorsConfig connectors = ConnectorsConfig.read(root.section("connectors"));
         MonitoringConfig monitoring = MonitoringConfig.read(root.section("monitoring"));
+        ClientsConfig clients = ClientsConfig.read(root.section("clients"));
         Section security = root.section("security");
         boolean anonymous = security.flag("anonymous", true);
         String where = where(security, "anonymous", "security.anonymous");
@@ -96,7 +97,8 @@ public final class BrokerConfigReader {
                 signed,
                 index,
                 indexWhere,
-                cluster);
+                cluster,
+                clients);
     }
 
     private void roles(Section root) throws ConfigException {

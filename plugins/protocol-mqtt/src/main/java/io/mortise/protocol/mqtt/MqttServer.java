@@ -28,6 +28,7 @@ final class MqttServer implements Protocol, TopicNaming {
     private final Counters counters;
     private final Registration gauge;
     private final Registration revocations;
+    private final Registration bans;
     private final ServedLoops<LoopHandlers> loops = new ServedLoops<>(this::handlers);
     private volatile @Nullable Registration listener;
 
@@ -39,6 +40,8 @@ final class MqttServer implements Protocol, TopicNaming {
                 context.metrics()
                         .gauge("mortise_mqtt_connections", "Open connections", loops::connections);
         this.revocations = context.broker().security().onRevoked(loops::revoke);
+        this.bans =
+                context.supervision().onBan(() -> loops.all().forEach(it -> it.loop().checkBans()));
     }
 
     void listening(Registration registration) {
@@ -84,11 +87,12 @@ final class MqttServer implements Protocol, TopicNaming {
             open.close();
         }
         revocations.close();
+        bans.close();
         gauge.close();
     }
 
     private LoopHandlers handlers(EventLoop executor) {
-        ConnectionLoop loop = new ConnectionLoop(executor, counters);
+        ConnectionLoop loop = new ConnectionLoop(executor, counters, context.supervision());
         return new LoopHandlers(loop, settings, context.broker(), context.random());
     }
 }

@@ -59,6 +59,9 @@ final class ConnectHandler {
         String clientId = packet.clientId().isEmpty() ? assignedClientId() : packet.clientId();
         long expiry = ConnectRules.sessionExpirySeconds(packet, settings);
         connection.connecting(packet, clientId, expiry);
+        if (connection.closeIfBanned()) {
+            return; // A banned address costs no password hash.
+        }
         EnhancedAuthentication enhanced = connection.authentication();
         if (enhanced != null) {
             auth.begin(
@@ -103,6 +106,15 @@ final class ConnectHandler {
             Admission admission,
             byte @Nullable [] authenticationData) {
         connection.authenticated(admission);
+        if (connection.closeIfBanned()) {
+            return;
+        }
+        // Counted after authentication, so that strangers cannot have a client id banned.
+        if (!packet.clientId().isEmpty()
+                && !connection.loop().supervision().admitConnect(connection.identity())) {
+            connection.closeAsBanned();
+            return;
+        }
         Will will = packet.will();
         SessionRequest request =
                 new SessionRequest(

@@ -17,6 +17,7 @@ import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Tracing;
+import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Principal;
@@ -39,6 +40,7 @@ public final class ClientConnection extends OpenConnection {
     public static final int MEMORY = 8;
 
     private static final int CLOSE_TICKS = 5 * ConnectionLoop.TICKS_PER_SECOND;
+    private static final String BANNED = "the client is banned";
 
     private final ConnectionLoop loop;
     private final AnswerQueue answers = new AnswerQueue();
@@ -126,6 +128,11 @@ public final class ClientConnection extends OpenConnection {
                 "mqtt", Objects.requireNonNull(principal).tenant(), clientId, host());
     }
 
+    /** Returns the client's identity as operators see it. */
+    public ClientSupervision.Client identity() {
+        return new ClientSupervision.Client(clientId, principal, connection().remote());
+    }
+
     /** Returns the effective Session Expiry Interval. */
     public long sessionExpirySeconds() {
         return sessionExpirySeconds;
@@ -206,6 +213,30 @@ public final class ClientConnection extends OpenConnection {
         if (principal != null && principals.contains(principal)) {
             deny("user '" + principal.name() + "' was removed or its password was changed");
         }
+    }
+
+    /** Closes the connection if a ban applies to it. Returns true if it did. */
+    public boolean closeIfBanned() {
+        if (state == State.NEW
+                || state == State.CLOSED
+                || !loop.supervision().isBanned(identity())) {
+            return false;
+        }
+        closeAsBanned();
+        return true;
+    }
+
+    /** Closes the connection of a banned client. Its will is discarded, as it may not publish. */
+    public void closeAsBanned() {
+        loop.counters().banned().add(1);
+        if (!isConnected()) {
+            refuse(version, ReasonCode.BANNED, BANNED);
+            return;
+        }
+        if (version.isV5()) { // DISCONNECT does not allow the reason code Banned (3.14.2.1).
+            send(new Disconnect(ReasonCode.ADMINISTRATIVE_ACTION, reasonString(BANNED)));
+        }
+        shut(Session.End.NORMAL, BANNED);
     }
 
     /** Closes the connection as not authorized, so that the client must authenticate again. */

@@ -4,11 +4,19 @@ package io.mortise.protocol.mqtt.session;
 
 import io.mortise.connections.EventLoopConnections;
 import io.mortise.protocol.mqtt.codec.PacketDecoder;
+import io.mortise.spi.protocol.ClientSupervision;
 import io.netty.channel.EventLoop;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The state that the connections of one event loop share. Confined to that loop. */
 public final class ConnectionLoop extends EventLoopConnections<ClientConnection> {
+    private static final long BAN_CHECK_DELAY_MILLIS = 200;
+
     private final Counters counters;
+    private final ClientSupervision supervision;
+    private final AtomicBoolean banCheckPending = new AtomicBoolean();
     private final PacketDecoder decoder = new PacketDecoder();
     private long publishes;
     private long deliveries;
@@ -17,8 +25,9 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
     private long receivedPayloadBytes;
     private long sentPayloadBytes;
 
-    public ConnectionLoop(EventLoop executor, Counters counters) {
+    public ConnectionLoop(EventLoop executor, Counters counters, ClientSupervision supervision) {
         super(executor);
+        this.supervision = supervision;
         this.counters = counters;
     }
 
@@ -30,6 +39,30 @@ public final class ConnectionLoop extends EventLoopConnections<ClientConnection>
     /** The plugin's counters. */
     public Counters counters() {
         return counters;
+    }
+
+    public ClientSupervision supervision() {
+        return supervision;
+    }
+
+    /**
+     * Closes the connections of banned clients soon. May be called from any thread. Bans that
+     * arrive in quick succession share one pass over the connections.
+     */
+    public void checkBans() {
+        if (banCheckPending.compareAndSet(false, true)) {
+            var _ =
+                    executor()
+                            .schedule(
+                                    this::closeBanned,
+                                    BAN_CHECK_DELAY_MILLIS,
+                                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void closeBanned() {
+        banCheckPending.set(false);
+        forEach(ClientConnection::closeIfBanned);
     }
 
     /** Counts a received PUBLISH. */

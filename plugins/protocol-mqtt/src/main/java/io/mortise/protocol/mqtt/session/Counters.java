@@ -20,6 +20,7 @@ import io.mortise.spi.plugin.Metrics.Counter;
  * @param openedConnections connections accepted
  * @param refusedPublishes publishes that the broker refused
  * @param refusedConnects CONNECTs answered with an error
+ * @param banned connections refused or closed because of a ban
  * @param malformed connections closed because of an invalid packet
  * @param keepAliveTimeouts connections closed by the keep alive timeout
  * @param oversize deliveries dropped because they exceed the client's Maximum Packet Size
@@ -38,6 +39,7 @@ public record Counters(
         Counter openedConnections,
         Counter refusedPublishes,
         Counter refusedConnects,
+        Counter banned,
         Counter malformed,
         Counter keepAliveTimeouts,
         Counter oversize,
@@ -58,6 +60,7 @@ public record Counters(
                 counter(metrics, "connections_opened", "Connections accepted"),
                 counter(metrics, "publishes_refused", "Publishes that the broker refused"),
                 counter(metrics, "connects_refused", "CONNECTs answered with an error"),
+                counter(metrics, "connections_banned", "Connections refused or closed for a ban"),
                 counter(metrics, "connections_faulty", "Connections closed for faulty packets"),
                 counter(metrics, "keepalive_timeouts", "Connections closed for silence"),
                 counter(metrics, "deliveries_oversize", "Deliveries larger than the client takes"),

@@ -18,6 +18,7 @@ import io.mortise.protocol.mqtt.session.ConnectionLoop;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.broker.ShareStrategies;
+import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.testing.TestMetrics;
 import io.netty.buffer.ByteBuf;
@@ -63,7 +64,9 @@ final class TestClient implements AutoCloseable {
 
     TestClient(ProtocolVersion version, MqttSettings settings) {
         this.version = version;
-        loop = new ConnectionLoop(channel.eventLoop(), Counters.in(metrics));
+        loop =
+                new ConnectionLoop(
+                        channel.eventLoop(), Counters.in(metrics), ClientSupervision.none());
         LoopHandlers handlers = new LoopHandlers(loop, settings, broker, new Random(1));
         channel.pipeline().addLast(new MqttChannelHandler(handlers, new Accepted()));
     }

@@ -1,0 +1,50 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.protocol;
+
+import io.mortise.spi.Registration;
+import io.mortise.spi.security.Principal;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.net.InetSocketAddress;
+
+/**
+ * The means by which operators control and observe individual clients. The kernel stores and
+ * administers them, and a protocol that supports them calls these methods. Methods may be called
+ * from any thread and never block.
+ */
+@ProviderType
+public interface ClientSupervision {
+    /** Returns an instance that admits every client and records nothing. */
+    static ClientSupervision none() {
+        return NoSupervision.INSTANCE;
+    }
+
+    /**
+     * Returns true if a ban applies to the client. Only its address is checked until it has a
+     * principal, so call this both before and after authentication.
+     */
+    boolean isBanned(Client client);
+
+    /**
+     * Counts a connect of an authenticated client that chose its own id.
+     *
+     * @return false if the client connects too often and must be refused as banned
+     */
+    boolean admitConnect(Client client);
+
+    /**
+     * Registers a listener that runs after bans were added. It must not block, and should arrange
+     * for the open connections to be checked with {@link #isBanned}.
+     */
+    Registration onBan(Runnable listener);
+
+    /**
+     * The identity of a connection.
+     *
+     * @param principal null until the client is authenticated
+     */
+    record Client(String clientId, @Nullable Principal principal, InetSocketAddress remote) {}
+}

@@ -1,0 +1,25 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.protocol;
+
+import io.mortise.spi.Registration;
+
+/** See {@link ClientSupervision#none}. */
+enum NoSupervision implements ClientSupervision {
+    INSTANCE;
+
+    @Override
+    public boolean isBanned(Client client) {
+        return false;
+    }
+
+    @Override
+    public boolean admitConnect(Client client) {
+        return true;
+    }
+
+    @Override
+    public Registration onBan(Runnable listener) {
+        return () -> {};
+    }
+}

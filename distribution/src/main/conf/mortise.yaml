@@ -160,6 +160,7 @@ monitoring:
 
 # MQTT clients: see docs/administration/fleets.md.
 clients:
+#  events: false                     # stores connects, disconnects and subscriptions in the topic mortise-client-events
 #  flapping:
 #    enabled: false                  # bans client ids that connect too often
 #    maxConnects: 15                 # allowed in one window

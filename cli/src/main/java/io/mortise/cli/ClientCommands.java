@@ -17,7 +17,8 @@ import java.util.ArrayList;
         subcommands = {
             ClientCommands.List.class,
             ClientCommands.Describe.class,
-            ClientCommands.Close.class
+            ClientCommands.Close.class,
+            ClientCommands.Events.class
         })
 final class ClientCommands {
     private ClientCommands() {}
@@ -115,6 +116,25 @@ final class ClientCommands {
         void run(ControlClient broker) {
             broker.delete(path(broker));
             out().println("client '" + Printable.line(client()) + "' is closed");
+        }
+    }
+
+    @Command(
+            name = "events",
+            description = "Shows whether the events of MQTT clients are stored, and where.",
+            footer = {"", "Read the events with 'mortise consume mortise-client-events'."})
+    static final class Events extends BrokerCommand {
+        @Override
+        void run(ControlClient broker) {
+            JsonNode status = broker.get("/client-events");
+            boolean enabled = status.path("enabled").asBoolean();
+            var facts =
+                    new Table("events", enabled ? "on" : "off (clients.events in mortise.yaml)");
+            for (String member : new String[] {"topic", "stored", "queued", "dropped"}) {
+                facts.row(member, text(status, member));
+            }
+            facts.row("last error", ListCommand.orDash(status, "lastError"));
+            facts.print(out());
         }
     }
 }

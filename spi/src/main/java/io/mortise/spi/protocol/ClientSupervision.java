@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.net.InetSocketAddress;
+import java.util.Map;
 
 /**
  * The means by which operators control and observe individual clients. The kernel stores and
@@ -40,6 +41,19 @@ public interface ClientSupervision {
      * for the open connections to be checked with {@link #isBanned}.
      */
     Registration onBan(Runnable listener);
+
+    /** Returns true if events are stored. Check it before building one. */
+    boolean recordsEvents();
+
+    /**
+     * Queues an event for the event topic of the client's tenant. If it cannot be stored, it is
+     * counted and dropped. The events of one client id are stored in the order of the calls.
+     *
+     * @param client an authenticated client
+     * @param event the kind of event, such as {@code connected}
+     * @param details further members of the event's JSON object: strings, numbers and booleans
+     */
+    void recordEvent(Client client, String event, Map<String, Object> details);
 
     /**
      * The identity of a connection.

@@ -4,6 +4,8 @@ package io.mortise.spi.protocol;
 
 import io.mortise.spi.Registration;
 
+import java.util.Map;
+
 /** See {@link ClientSupervision#none}. */
 enum NoSupervision implements ClientSupervision {
     INSTANCE;
@@ -21,5 +23,15 @@ enum NoSupervision implements ClientSupervision {
     @Override
     public Registration onBan(Runnable listener) {
         return () -> {};
+    }
+
+    @Override
+    public boolean recordsEvents() {
+        return false;
+    }
+
+    @Override
+    public void recordEvent(Client client, String event, Map<String, Object> details) {
+        // Nothing is recorded.
     }
 }

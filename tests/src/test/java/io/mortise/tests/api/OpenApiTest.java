@@ -149,7 +149,7 @@ class OpenApiTest {
         api.call(200, "DELETE", "/sessions/pump", "");
         api.post("/sessions/delete", "{'prefix': 'pump', 'dryRun': true}");
         api.call(200, "PUT", "/bans/client/pump", "{'reason': 'leaks', 'seconds': 60}");
-        api.get("/bans");
+        getAll("/bans", "/client-events");
         api.call(200, "DELETE", "/bans/client/pump", "");
     }
 

@@ -14,6 +14,8 @@ import java.util.Arrays;
  * thread-safe.
  */
 public final class AddressBuffer {
+    private static final byte[] CLIENT_EVENTS = TopicNames.CLIENT_EVENTS.getBytes(UTF_8);
+
     private byte[] bytes = new byte[256];
     private int length;
 
@@ -36,6 +38,14 @@ public final class AddressBuffer {
                 && bytes[0] == '$'
                 && AddressMapping.isReserved(
                         new String(bytes, 0, AddressMapping.levelEnd(bytes, 0, length), UTF_8));
+    }
+
+    /** Returns true if the first level of the address is {@link TopicNames#CLIENT_EVENTS}. */
+    public boolean isClientEvents() {
+        int end = CLIENT_EVENTS.length;
+        return length >= end
+                && (length == end || bytes[end] == '/')
+                && Arrays.equals(bytes, 0, end, CLIENT_EVENTS, 0, end);
     }
 
     /** Copies a whole array. */

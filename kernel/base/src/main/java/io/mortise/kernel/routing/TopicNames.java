@@ -20,10 +20,20 @@ public final class TopicNames {
     /** The internal topic that stores persistent sessions. */
     public static final String SESSIONS = "__mortise_sessions";
 
+    /** Each tenant's topic of client events. It is not internal, but only the broker writes it. */
+    public static final String CLIENT_EVENTS = "mortise-client-events";
+
     /** The maximum length of a name in characters. */
     public static final int MAX_LENGTH = 249;
 
     private TopicNames() {}
+
+    /** Returns true if a topic name or an address belongs to {@link #CLIENT_EVENTS}. */
+    public static boolean isClientEvents(String address) {
+        return address.startsWith(CLIENT_EVENTS)
+                && (address.length() == CLIENT_EVENTS.length()
+                        || address.charAt(CLIENT_EVENTS.length()) == '/');
+    }
 
     /** Returns true if, in the named topic, a record's key is its whole address. */
     public static boolean keyIsAddress(String name) {

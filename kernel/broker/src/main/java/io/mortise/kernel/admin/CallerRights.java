@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -50,6 +51,12 @@ public final class CallerRights {
             TenantId tenant, Operation operation, ResourceType type, String name) {
         if (allow(tenant, operation, type, name)) {
             return null;
+        }
+        if (operation == Operation.WRITE
+                && type == ResourceType.TOPIC
+                && TopicNames.isClientEvents(name)) {
+            return new Refusal(
+                    Reason.NOT_AUTHORIZED, "only the broker writes to " + TopicNames.CLIENT_EVENTS);
         }
         security.refused(caller.principal(), caller.host(), operation, type, name);
         return new Refusal(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.admin;
 
+import io.mortise.kernel.client.ClientEvents;
 import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.session.SessionContents;
@@ -40,6 +41,12 @@ public final class ClientRoutes {
         router.route("GET", "/clients", describe, routes::list);
         router.route("GET", "/clients/{id}", describe, routes::details);
         router.route("DELETE", "/clients/{id}", Right.toEndClients(), routes::close);
+    }
+
+    /** Adds the route that reports on the storing of client events. */
+    public static void addEvents(AdminRouter router, ClientEvents events) {
+        router.route(
+                "GET", "/client-events", Right.toBroker(Operation.DESCRIBE), _ -> events.status());
     }
 
     private Object list(AdminCall call) {

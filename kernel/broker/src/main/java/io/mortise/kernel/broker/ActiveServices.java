@@ -56,6 +56,7 @@ import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.BackgroundThreads;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DiskFileLayer;
@@ -166,6 +167,7 @@ final class ActiveServices {
         String named = metadata.nameCluster(directory.clusterId()).toCompletableFuture().join();
         this.clusterId = node.cluster() == null ? directory.clusterId() : named;
         this.security = passive == null ? newSecurity(node, closings) : passive.security();
+        security.denyWrites(TopicNames::isClientEvents);
     }
 
     /** Creates the security services, which write no metadata by themselves. */
@@ -343,7 +345,7 @@ final class ActiveServices {
         TenantRoutes.add(admin, metadata, protocols);
         ClientRoutes.add(admin, listeners, sessions.directory());
         SessionRoutes.add(admin, sessions.directory(), queues);
-        ClientSupervisor supervisor = openSupervision(admin);
+        ClientSupervisor supervisor = openSupervision(admin, services);
         GroupRoutes.add(admin, protocols, topics);
         QueueRoutes.add(admin, queues, topics, browser, protocols);
         int loops = options.config().eventLoops();
@@ -379,13 +381,14 @@ final class ActiveServices {
         readiness.started();
     }
 
-    private ClientSupervisor openSupervision(AdminRouter admin) {
+    private ClientSupervisor openSupervision(AdminRouter admin, DeliveryServices services) {
         ClientsConfig clients = options.config().clients();
         var supervisor =
                 closings.add(
-                        new ClientSupervisor(clients, metadata, clock, scheduler, metrics.kernel()),
+                        new ClientSupervisor(clients, metadata, services, metrics.kernel()),
                         ClientSupervisor::close);
         BanRoutes.add(admin, supervisor.bans(), clients.flapping(), clock);
+        ClientRoutes.addEvents(admin, supervisor.events());
         return supervisor;
     }
 

@@ -1,15 +1,18 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The supervision of clients: bans and the detection of flapping clients.
+ * The supervision of clients: bans, the detection of flapping clients, and events.
  *
- * <p>Imports {@code config}, {@code metadata}.
+ * <p>Imports {@code config}, {@code delivery}, {@code delivery.append}, {@code metadata}, {@code
+ * routing}.
  *
  * <ul>
  *   <li>A ban applies from the moment at which it is committed, also after a restart, until it
  *       expires or is removed ({@code BansTest}).
  *   <li>Bans of flapping clients never replace or crowd out those of operators ({@code
  *       BanListTest}).
+ *   <li>An event is stored in order or counted as dropped, and never makes a client wait ({@code
+ *       ClientEventsTest}).
  * </ul>
  */
 @NullMarked

@@ -42,6 +42,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -63,6 +64,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final AtomicLong version = new AtomicLong();
     private final Registration following;
     private volatile RuleBook rules;
+    private volatile Predicate<String> readOnlyTopics = _ -> false;
 
     /** The users that have been removed. Their open connections are denied every operation. */
     private volatile Set<Principal> removed = Set.of();
@@ -116,6 +118,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             link.close();
             remembered.forgetAll();
         };
+    }
+
+    /** Denies everyone the right to write to these topics and addresses, whatever the rules say. */
+    public void denyWrites(Predicate<String> topics) {
+        readOnlyTopics = topics;
     }
 
     /** Returns the number of authenticators. */
@@ -172,6 +179,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             Operation operation,
             ResourceType type,
             String name) {
+        if (operation == Operation.WRITE
+                && type == ResourceType.TOPIC
+                && readOnlyTopics.test(name)) {
+            return false;
+        }
         Set<Principal> gone = removed;
         if (!gone.isEmpty() && gone.contains(principal)) {
             return false;

@@ -593,6 +593,30 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /client-events:
+    get:
+      operationId: getClientEvents
+      tags: [clients]
+      summary: Show whether the events of MQTT clients are stored
+      description: The counts cover all tenants since the node began to serve clients. Read the events from their topic with `/messages`. Needs `describe` on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [enabled, topic, stored, queued, dropped, lastError]
+                properties:
+                  enabled: {type: boolean, description: The setting `clients.events`}
+                  topic: {type: string, description: The name of the topic in each tenant}
+                  stored: {type: integer, format: int64}
+                  queued: {type: integer, format: int64}
+                  dropped: {type: integer, format: int64}
+                  lastError: {type: [string, 'null'], description: The reason for which an event was last dropped}
+        default: {$ref: '#/components/responses/Refused'}
+
   /bans:
     get:
       operationId: listBans

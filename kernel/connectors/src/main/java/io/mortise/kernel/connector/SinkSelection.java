@@ -117,6 +117,9 @@ final class SinkSelection {
                 Unpooled.wrappedBuffer(key),
                 0,
                 key.length);
+        if (address.isClientEvents() && record.origin().equals(TopicNames.CATCH_ALL)) {
+            return record.origin(); // A producer that chooses its key must not imitate an event.
+        }
         return new String(address.bytes(), 0, address.length(), UTF_8);
     }
 

@@ -142,6 +142,9 @@ final class SourceTopics {
             throw new UnroutableRecordException(
                     "the connector may write to " + String.join(", ", allowed) + " only");
         }
+        if (name.equals(TopicNames.CLIENT_EVENTS)) {
+            throw new UnroutableRecordException("only the broker writes to this topic");
+        }
         Topic found = topics.find(tenant, name);
         if (found == null) {
             found = create(name);

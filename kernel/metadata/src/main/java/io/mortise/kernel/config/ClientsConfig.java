@@ -5,10 +5,11 @@ package io.mortise.kernel.config;
 /**
  * The section {@code clients} of mortise.yaml.
  *
+ * @param events whether connects, disconnects and subscriptions are stored as events
  * @param flapping when clients are banned for connecting too often
  */
-public record ClientsConfig(Flapping flapping) {
-    static final ClientsConfig DEFAULT = new ClientsConfig(new Flapping(false, 15, 60, 300));
+public record ClientsConfig(boolean events, Flapping flapping) {
+    static final ClientsConfig DEFAULT = new ClientsConfig(false, new Flapping(false, 15, 60, 300));
 
     /**
      * The section {@code clients.flapping}.
@@ -31,7 +32,9 @@ public record ClientsConfig(Flapping flapping) {
 
     static ClientsConfig read(Section section) throws ConfigException {
         var config =
-                new ClientsConfig(Flapping.read(section.section("flapping"), DEFAULT.flapping));
+                new ClientsConfig(
+                        section.flag("events", DEFAULT.events),
+                        Flapping.read(section.section("flapping"), DEFAULT.flapping));
         section.done();
         return config;
     }

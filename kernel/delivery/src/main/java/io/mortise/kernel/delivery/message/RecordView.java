@@ -85,11 +85,17 @@ public final class RecordView implements StoredMessage {
      */
     void load(RecordCursor cursor, byte[] topic, boolean catchAll, boolean fromBroker, long now) {
         loadRecord(cursor, topic, catchAll, fromBroker, now);
-        if (catchAll && addressBuffer.isReserved()) {
-            // A producer that chooses its own key must not be able to forge a $SYS message.
+        if (catchAll && (addressBuffer.isReserved() || imitatesClientEvent(topic))) {
+            // A producer that chooses its own key must not be able to forge the broker's messages.
             addressBuffer.set(topic);
             keyInAddress = false;
         }
+    }
+
+    /** Copies of real events keep their address in the topic of stragglers. */
+    private boolean imitatesClientEvent(byte[] topic) {
+        return addressBuffer.isClientEvents()
+                && TopicNames.CATCH_ALL.equals(new String(topic, UTF_8));
     }
 
     private void loadRecord(

@@ -75,6 +75,10 @@ public final class PublishRules {
                     "the address has " + levels + " levels, more than " + AddressText.MAX_LEVELS);
         }
         String name = address.toString();
+        if (TopicNames.isClientEvents(name)) {
+            return new Refusal(
+                    Reason.NOT_AUTHORIZED, "only the broker writes to " + TopicNames.CLIENT_EVENTS);
+        }
         return allowed(services, who, Operation.WRITE, name)
                 ? null
                 : new Refusal(

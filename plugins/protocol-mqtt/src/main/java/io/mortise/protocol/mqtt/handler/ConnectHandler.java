@@ -9,6 +9,7 @@ import io.mortise.protocol.mqtt.codec.Will;
 import io.mortise.protocol.mqtt.mapping.InboundMapping;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.protocol.mqtt.session.EnhancedAuthentication;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.Refusal;
@@ -164,7 +165,9 @@ final class ConnectHandler {
             Connect packet,
             byte @Nullable [] authenticationData,
             Session session) {
-        connection.connected(session, ConnectRules.keepAliveSeconds(packet, settings));
+        int keepAliveSeconds = ConnectRules.keepAliveSeconds(packet, settings);
+        connection.connected(session, keepAliveSeconds);
+        ConnectionEvents.connected(connection, packet, keepAliveSeconds);
         connection.allowOutboundAliases(ConnectRules.outboundAliases(packet, settings));
         connection.send(
                 new ConnAck(

@@ -6,6 +6,7 @@ import io.mortise.protocol.mqtt.codec.Disconnect;
 import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.broker.Session;
 
@@ -35,6 +36,7 @@ final class DisconnectHandler {
         boolean normal = packet.reason() == ReasonCode.SUCCESS;
         connection.shut(
                 normal ? Session.End.NORMAL : Session.End.WITH_WILL,
+                ConnectionEvents.NORMAL,
                 "the client sent DISCONNECT with " + packet.reason());
     }
 

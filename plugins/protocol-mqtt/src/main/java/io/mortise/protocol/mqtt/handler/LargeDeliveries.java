@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.runtime.MemoryBudget;
@@ -131,6 +132,7 @@ final class LargeDeliveries {
             }
             connection.shut(
                     Session.End.ABNORMAL,
+                    ConnectionEvents.SLOW_READER,
                     "it does not read a large message, and other deliveries need the memory");
             channel.close();
         }

@@ -24,6 +24,7 @@ import io.mortise.protocol.mqtt.codec.Unsubscribe;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.ClientConnection.State;
+import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
@@ -252,7 +253,10 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         if (decoded instanceof Auth auth) {
             handlers.auth.onAuth(connection, auth);
         } else if (decoded instanceof Disconnect) {
-            connection.shut(Session.End.NORMAL, "the client sent DISCONNECT during authentication");
+            connection.shut(
+                    Session.End.NORMAL,
+                    ConnectionEvents.NORMAL,
+                    "the client sent DISCONNECT during authentication");
         } else {
             handlers.loop.counters().malformed().add(1);
             if (decoded instanceof Malformed malformed) {

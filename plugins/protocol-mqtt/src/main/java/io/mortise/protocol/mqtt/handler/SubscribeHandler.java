@@ -10,6 +10,7 @@ import io.mortise.protocol.mqtt.codec.Subscribe;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.mapping.SubscriptionMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Subscription;
 
@@ -57,6 +58,7 @@ final class SubscribeHandler {
             ReasonCode fault = SubscriptionMapping.fault(wish.filter());
             reasons.add(fault != null ? fault : reason(wish.qos(), refusals.get(asked++)));
         }
+        ConnectionEvents.subscribed(connection, packet.filters(), reasons);
         connection.send(new SubAck(packet.packetId(), Properties.EMPTY, reasons));
     }
 

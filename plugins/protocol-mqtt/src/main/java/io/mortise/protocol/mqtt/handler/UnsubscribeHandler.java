@@ -10,6 +10,7 @@ import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.mapping.RequestedFilter;
 import io.mortise.protocol.mqtt.mapping.SubscriptionMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
+import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 
@@ -63,6 +64,7 @@ final class UnsubscribeHandler {
                 reasons.add(there ? ReasonCode.SUCCESS : ReasonCode.NO_SUBSCRIPTION_EXISTED);
             }
         }
+        ConnectionEvents.unsubscribed(connection, packet.filters(), reasons);
         connection.send(new UnsubAck(packet.packetId(), Properties.EMPTY, reasons));
     }
 }

@@ -25,6 +25,7 @@ import io.netty.buffer.ByteBufUtil;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -236,7 +237,7 @@ public final class ClientConnection extends OpenConnection {
         if (version.isV5()) { // DISCONNECT does not allow the reason code Banned (3.14.2.1).
             send(new Disconnect(ReasonCode.ADMINISTRATIVE_ACTION, reasonString(BANNED)));
         }
-        shut(Session.End.NORMAL, BANNED);
+        shut(Session.End.NORMAL, ConnectionEvents.BANNED, BANNED);
     }
 
     /** Closes the connection as not authorized, so that the client must authenticate again. */
@@ -342,7 +343,7 @@ public final class ClientConnection extends OpenConnection {
         version = answerVersion;
         Properties properties = version.isV5() ? reasonString(text) : Properties.EMPTY;
         send(new ConnAck(false, reason, properties));
-        shut(Session.End.ABNORMAL, text);
+        shut(Session.End.ABNORMAL, ConnectionEvents.reason(reason), text);
     }
 
     /** Closes the connection, first sending the reason to a connected 5.0 client. */
@@ -350,7 +351,7 @@ public final class ClientConnection extends OpenConnection {
         if (isConnected() && version.isV5()) {
             send(new Disconnect(reason, reasonString(text)));
         }
-        shut(Session.End.ABNORMAL, text);
+        shut(Session.End.ABNORMAL, ConnectionEvents.reason(reason), text);
     }
 
     /** Closes the connection because the client sent an invalid packet. */
@@ -367,24 +368,36 @@ public final class ClientConnection extends OpenConnection {
         disconnect(reason, text);
     }
 
-    /** Releases the session, flushes the pending output and closes the connection. */
-    public void shut(Session.End end, String why) {
+    /**
+     * Releases the session, flushes the pending output and closes the connection.
+     *
+     * @param reason the reason in the event of the disconnect
+     */
+    public void shut(Session.End end, String reason, String why) {
         if (state == State.CLOSED) {
             return;
         }
-        leave(end, why);
+        leave(end, reason, why);
         outbox().finish();
         loop.wheel().schedule(this, loop.wheel().now() + CLOSE_TICKS);
     }
 
     /** Releases the session after an exception. The caller closes the channel. */
     public void failed(Throwable cause) {
-        leave(Session.End.ABNORMAL, cause.toString());
+        leave(
+                Session.End.ABNORMAL,
+                cause instanceof IOException
+                        ? ConnectionEvents.CONNECTION_LOST
+                        : ConnectionEvents.INTERNAL_ERROR,
+                cause.toString());
     }
 
     /** Releases all resources after the channel has closed. */
     public void closed() {
-        leave(Session.End.ABNORMAL, "the socket was closed without DISCONNECT");
+        leave(
+                Session.End.ABNORMAL,
+                ConnectionEvents.CONNECTION_LOST,
+                "the socket was closed without DISCONNECT");
         forgetExpiry();
         outbox().release();
         loop.remove(this);
@@ -413,7 +426,10 @@ public final class ClientConnection extends OpenConnection {
         return now + CLOSE_TICKS;
     }
 
-    private void leave(Session.End end, String why) {
+    private void leave(Session.End end, String reason, String why) {
+        if (isConnected()) { // Before the session is released, so that it precedes a successor.
+            ConnectionEvents.disconnected(this, reason, why);
+        }
         closing(why);
         state = State.CLOSED;
         Session held = session;

@@ -34,6 +34,7 @@ public final class Main {
         COMMANDS.put("client", ClientCommands.class);
         COMMANDS.put("session", SessionCommands.class);
         COMMANDS.put("ban", BanCommands.class);
+        COMMANDS.put("trace", TraceCommands.class);
         COMMANDS.put("group", GroupCommands.class);
         COMMANDS.put("queue", QueueCommands.class);
         COMMANDS.put("exchange", ExchangeCommands.class);

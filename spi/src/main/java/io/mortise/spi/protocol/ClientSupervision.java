@@ -4,11 +4,13 @@ package io.mortise.spi.protocol;
 
 import io.mortise.spi.Registration;
 import io.mortise.spi.security.Principal;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -56,9 +58,38 @@ public interface ClientSupervision {
     void recordEvent(Client client, String event, Map<String, Object> details);
 
     /**
+     * Returns true if a running trace may select packets of this client. Check it before building a
+     * {@link TracedPacket}. While no trace runs, it costs one volatile read.
+     */
+    boolean mayTrace(String clientId);
+
+    /** Adds a packet to the running traces that select it. */
+    void trace(Client client, TracedPacket packet);
+
+    /**
      * The identity of a connection.
      *
      * @param principal null until the client is authenticated
      */
     record Client(String clientId, @Nullable Principal principal, InetSocketAddress remote) {}
+
+    /**
+     * A packet for a trace. It must contain no password, authentication data or unverified user
+     * name. Topics and payloads belong only in their own members, which are shown according to the
+     * reader's rights.
+     *
+     * @param inbound true if the client sent the packet
+     * @param type the protocol's name for the packet type
+     * @param topic the address of the message, or null if the packet carries none
+     * @param filters the filters that the packet names
+     * @param payload the message's payload, borrowed; null if the packet carries no message
+     * @param fields further values, such as {@code qos}: short strings, numbers, booleans and lists
+     */
+    record TracedPacket(
+            boolean inbound,
+            String type,
+            @Nullable String topic,
+            List<String> filters,
+            @Nullable ByteBuf payload,
+            Map<String, Object> fields) {}
 }

@@ -34,4 +34,14 @@ enum NoSupervision implements ClientSupervision {
     public void recordEvent(Client client, String event, Map<String, Object> details) {
         // Nothing is recorded.
     }
+
+    @Override
+    public boolean mayTrace(String clientId) {
+        return false;
+    }
+
+    @Override
+    public void trace(Client client, TracedPacket packet) {
+        // Nothing is traced.
+    }
 }

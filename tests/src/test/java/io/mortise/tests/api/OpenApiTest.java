@@ -151,6 +151,10 @@ class OpenApiTest {
         api.call(200, "PUT", "/bans/client/pump", "{'reason': 'leaks', 'seconds': 60}");
         getAll("/bans", "/client-events");
         api.call(200, "DELETE", "/bans/client/pump", "");
+        String trace = "/traces/" + api.post("/traces", "{'filter': 'a/#'}").path("id").asText();
+        api.post(trace + "/stop", "");
+        getAll("/traces", trace);
+        api.call(200, "DELETE", trace, "");
     }
 
     private static void groups() {

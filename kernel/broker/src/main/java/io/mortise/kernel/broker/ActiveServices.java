@@ -25,6 +25,7 @@ import io.mortise.kernel.admin.TenantRoutes;
 import io.mortise.kernel.admin.TopicConsumerRoutes;
 import io.mortise.kernel.admin.TopicDependents;
 import io.mortise.kernel.admin.TopicRoutes;
+import io.mortise.kernel.admin.TraceRoutes;
 import io.mortise.kernel.admin.TransactionRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
 import io.mortise.kernel.backup.BackupSource;
@@ -389,6 +390,7 @@ final class ActiveServices {
                         ClientSupervisor::close);
         BanRoutes.add(admin, supervisor.bans(), clients.flapping(), clock);
         ClientRoutes.addEvents(admin, supervisor.events());
+        TraceRoutes.add(admin, supervisor.traces());
         return supervisor;
     }
 

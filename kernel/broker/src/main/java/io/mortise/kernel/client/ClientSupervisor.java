@@ -29,6 +29,7 @@ public final class ClientSupervisor implements ClientSupervision, AutoCloseable 
     private final BanList bans;
     private final FlappingDetector flapping;
     private final ClientEvents events;
+    private final PacketTraces traces;
     private final List<Registration> running;
 
     public ClientSupervisor(
@@ -51,9 +52,11 @@ public final class ClientSupervisor implements ClientSupervision, AutoCloseable 
         this.flapping =
                 new FlappingDetector(
                         config.flapping(), bans, clock, metrics, FlappingDetector.MAX_WINDOWS);
+        this.traces = new PacketTraces(clock);
         this.running =
                 List.of(
                         scheduler.repeat(bans::removeExpired, SWEEP_NANOS),
+                        scheduler.repeat(traces::refresh, SWEEP_NANOS),
                         metrics.gauge(
                                 "mortise_client_bans",
                                 "Bans that have not expired",
@@ -73,6 +76,10 @@ public final class ClientSupervisor implements ClientSupervision, AutoCloseable 
 
     public ClientEvents events() {
         return events;
+    }
+
+    public PacketTraces traces() {
+        return traces;
     }
 
     public BanList bans() {
@@ -103,6 +110,16 @@ public final class ClientSupervisor implements ClientSupervision, AutoCloseable 
     @Override
     public void recordEvent(Client client, String event, Map<String, Object> details) {
         events.record(client, event, details);
+    }
+
+    @Override
+    public boolean mayTrace(String clientId) {
+        return traces.mayTrace(clientId);
+    }
+
+    @Override
+    public void trace(Client client, TracedPacket packet) {
+        traces.add(client, packet);
     }
 
     @Override

@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The supervision of clients: bans, the detection of flapping clients, and events.
+ * The supervision of clients: bans, the detection of flapping clients, events and packet traces.
  *
  * <p>Imports {@code config}, {@code delivery}, {@code delivery.append}, {@code metadata}, {@code
  * routing}.

@@ -678,6 +678,91 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Refused'}
 
+  /traces:
+    get:
+      operationId: listTraces
+      tags: [clients]
+      summary: List the traces of MQTT packets
+      description: Needs `describe` on the cluster resource `broker`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: {type: object, required: [traces], properties: {traces: {type: array, items: {$ref: '#/components/schemas/Trace'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+    post:
+      operationId: startTrace
+      tags: [clients]
+      summary: Start a trace of one client or one topic filter
+      description: Needs `delete` on the cluster resource `clients`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: Either `clientId` or `filter` is required
+              properties:
+                clientId: {type: string, minLength: 1, maxLength: 1024}
+                filter: {type: string, minLength: 1, maxLength: 1024}
+                seconds: {type: integer, minimum: 1, maximum: 86400, default: 600}
+              additionalProperties: false
+      responses:
+        '200': {description: The trace, content: {application/json: {schema: {$ref: '#/components/schemas/Trace'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /traces/{id}:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    get:
+      operationId: readTrace
+      tags: [clients]
+      summary: Read the packets of a trace, oldest first
+      description: Needs `describe` on the cluster resource `broker`. A PUBLISH is listed only if the caller may describe or read its topic, and its payload only with `read`.
+      parameters:
+        - {$ref: '#/components/parameters/tenant'}
+        - {name: after, in: query, schema: {type: integer, format: int64, minimum: 0}, description: Return only packets with a higher number}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: Maximum number of packets per page}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: '#/components/schemas/Trace'}
+                  - type: object
+                    required: [packets, hidden, last, next]
+                    properties:
+                      packets: {type: array, items: {$ref: '#/components/schemas/TracedPacket'}}
+                      hidden: {type: integer, description: The number of packets of this page that the caller may not see}
+                      last: {type: integer, format: int64, description: The value to pass as `after` to follow the trace}
+                      next: {$ref: '#/components/schemas/Next'}
+        default: {$ref: '#/components/responses/Refused'}
+    delete:
+      operationId: deleteTrace
+      tags: [clients]
+      summary: Stop a trace and discard its packets
+      description: Needs `delete` on the cluster resource `clients`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {$ref: '#/components/responses/Done'}
+        default: {$ref: '#/components/responses/Refused'}
+
+  /traces/{id}/stop:
+    parameters: [{$ref: '#/components/parameters/id'}]
+    post:
+      operationId: stopTrace
+      tags: [clients]
+      summary: Stop a trace and keep its packets
+      description: Needs `delete` on the cluster resource `clients`.
+      parameters: [{$ref: '#/components/parameters/tenant'}]
+      responses:
+        '200': {description: The trace, content: {application/json: {schema: {$ref: '#/components/schemas/Trace'}}}}
+        default: {$ref: '#/components/responses/Refused'}
+
   /groups:
     get:
       operationId: listGroups
@@ -1985,6 +2070,36 @@ components:
         by: {type: [string, 'null'], description: 'The user who added the ban, or null if the client was flapping'}
         created: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
         expires: {type: [integer, 'null'], format: int64, description: 'Milliseconds since the Unix epoch, or null for a permanent ban'}
+    Trace:
+      type: object
+      required: [id, clientId, filter, by, started, ends, running, recorded, discarded]
+      properties:
+        id: {type: string}
+        clientId: {type: [string, 'null']}
+        filter: {type: [string, 'null']}
+        by: {type: string, description: The user who started the trace}
+        started: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
+        ends: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
+        running: {type: boolean}
+        recorded: {type: integer, format: int64, description: 'The number of packets, including the discarded ones'}
+        discarded: {type: integer, format: int64, description: The number of old packets that were discarded at the size limit}
+    TracedPacket:
+      type: object
+      required: [number, time, direction, type, clientId, address, fields]
+      properties:
+        number: {type: integer, format: int64}
+        time: {type: integer, format: int64, description: Milliseconds since the Unix epoch}
+        direction: {type: string, enum: [in, out], description: '`in` if the client sent the packet'}
+        type: {type: string, description: 'The packet type, such as PUBLISH, or MALFORMED'}
+        clientId: {type: string}
+        address: {type: string}
+        user: {type: string, description: Present once the client has logged in}
+        filters: {type: array, items: {type: string}, description: The first 16 filters of a SUBSCRIBE or UNSUBSCRIBE}
+        topic: {type: string}
+        value: {type: string, description: 'The first 256 bytes of the payload, if they are UTF-8'}
+        valueBase64: {type: string, description: The first 256 bytes of any other payload}
+        valueBytes: {type: integer, description: The full size of the payload}
+        fields: {type: object, additionalProperties: true, description: 'Depends on the type, such as `qos`, `packetId`, `retain`, `reasonCode` and `reason`. Reason codes are those of MQTT 5.0 in all versions'}
     Identity:
       type: object
       required: [user, tenant, role, owner, expires]

@@ -11,6 +11,7 @@ import io.mortise.protocol.mqtt.mapping.OutboundProperties;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.OutboundAliases;
+import io.mortise.protocol.mqtt.session.PacketTracer;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Session.DeliveryStage;
 import io.mortise.spi.broker.Tracing;
@@ -67,6 +68,7 @@ final class DeliveryHandler {
             }
         }
         connection.loop().countDelivery(payloadLength);
+        PacketTracer.delivered(connection, delivery);
         if (tracing.active()) {
             tracing.delivered(connection.peer(), delivery, null, delivery.duplicate());
         }

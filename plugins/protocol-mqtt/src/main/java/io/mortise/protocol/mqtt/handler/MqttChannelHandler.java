@@ -25,6 +25,7 @@ import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.ClientConnection.State;
 import io.mortise.protocol.mqtt.session.ConnectionEvents;
+import io.mortise.protocol.mqtt.session.PacketTracer;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Receiver;
@@ -161,6 +162,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
             return;
         }
         Decoded decoded = handlers.loop.decoder().decode(in, length, connection.version());
+        PacketTracer.received(connection, decoded);
         if (connection.state() == State.AUTHENTICATING) {
             duringAuthentication(decoded);
         } else if (decoded
@@ -279,6 +281,7 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         if (ping == Ping.REQUEST) {
             PacketEncoder.ping(connection.outbox().reserve(2), Ping.RESPONSE);
             handlers.loop.countSentPacket();
+            PacketTracer.sent(connection, Ping.RESPONSE);
         } else {
             unexpected("PINGRESP from a client");
         }

@@ -15,6 +15,7 @@ import io.mortise.protocol.mqtt.codec.Properties;
 import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.protocol.ClientSupervision;
@@ -134,6 +135,10 @@ public final class ClientConnection extends OpenConnection {
         return new ClientSupervision.Client(clientId, principal, connection().remote());
     }
 
+    boolean mayBeTraced() {
+        return loop.supervision().mayTrace(clientId);
+    }
+
     /** Returns the effective Session Expiry Interval. */
     public long sessionExpirySeconds() {
         return sessionExpirySeconds;
@@ -150,6 +155,11 @@ public final class ClientConnection extends OpenConnection {
             inboundAliases = new InboundAliases(maxAliases);
         }
         return inboundAliases;
+    }
+
+    /** Returns the topic for which the client has set an alias, or null. */
+    @Nullable Address aliasedTopic(int alias) {
+        return inboundAliases == null ? null : inboundAliases.get(alias);
     }
 
     /** Returns the aliases of deliveries, or null if deliveries have none. */
@@ -317,6 +327,7 @@ public final class ClientConnection extends OpenConnection {
     public void send(Packet packet) {
         PacketEncoder.encode(outbox().reserve(32), version, packet);
         loop.countSentPacket();
+        PacketTracer.sent(this, packet);
     }
 
     /**
@@ -328,6 +339,10 @@ public final class ClientConnection extends OpenConnection {
         if (text == null || !version.isV5() || !problemInformation) {
             PacketEncoder.acknowledgement(outbox().reserve(5), version, type, packetId, reason);
             loop.countSentPacket();
+            if (mayBeTraced()) {
+                PacketTracer.sent(
+                        this, new Acknowledgement(type, packetId, reason, Properties.EMPTY));
+            }
             return;
         }
         Properties properties = reasonString(text);

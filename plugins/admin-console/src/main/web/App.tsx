@@ -9,7 +9,9 @@ import { loginNotice, me, session } from "./api/session";
 import type { Me } from "./api/types";
 import logo from "./logo.svg";
 import { Audit } from "./pages/Audit";
+import { Bans } from "./pages/Bans";
 import { Charts } from "./pages/Charts";
+import { ClientEvents } from "./pages/ClientEvents";
 import { Client, Clients } from "./pages/Clients";
 import { Connector, Connectors } from "./pages/Connectors";
 import { Delayed, DelayedOfTopic } from "./pages/Delayed";
@@ -28,6 +30,7 @@ import { Storage } from "./pages/Storage";
 import { showTenant, Tenants } from "./pages/Tenants";
 import { Topic } from "./pages/Topic";
 import { Topics } from "./pages/Topics";
+import { Traces } from "./pages/Traces";
 import { Transactions } from "./pages/Transactions";
 import { Users } from "./pages/Users";
 import { href, route } from "./route";
@@ -53,7 +56,17 @@ interface Section {
 const SECTIONS: Section[] = [
   { id: "overview", label: "Overview", list: Overview },
   { id: "topics", label: "Topics", list: Topics, item: Topic },
-  { id: "clients", label: "Clients", list: Clients, item: Client },
+  {
+    id: "clients",
+    label: "Clients",
+    list: Clients,
+    item: Client,
+    others: new Map([
+      ["events", ClientEvents],
+      ["bans", Bans],
+      ["traces", Traces],
+    ]),
+  },
   { id: "sessions", label: "Sessions", list: Sessions, item: Session },
   { id: "groups", label: "Consumer groups", list: Groups, item: Group },
   { id: "queues", label: "Queues", list: Queues, item: Queue },
@@ -180,7 +193,7 @@ function Content({ section, path: [first, name, tab] }: { section?: Section; pat
         </Empty>
       </Page>
     );
-  if (name && section.item) return <section.item name={name} tab={tab} />;
+  if (name && section.item && first === section.id) return <section.item name={name} tab={tab} />;
   const List = section.others?.get(first) ?? section.list;
   return <List />;
 }

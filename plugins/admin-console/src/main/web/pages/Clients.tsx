@@ -1,7 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import type { VNode } from "preact";
+import type { ComponentChildren, VNode } from "preact";
 import { change, path } from "../api/client";
 import { useResource } from "../api/hooks";
 import { actsAs } from "../api/session";
@@ -11,7 +11,7 @@ import { useStore } from "../store";
 import { count, duration, protocolName } from "../text/format";
 import { confirm } from "../ui/dialogs";
 import { Choice } from "../ui/fields";
-import { Await, Badge, Card, Empty, Facts, Page, Protocol } from "../ui/layout";
+import { Await, Badge, Card, Empty, Facts, Page, Protocol, Tabs } from "../ui/layout";
 import { LocalList, RemoteList } from "../ui/tables";
 import { Ago, Text, TextOr, Time } from "../ui/Text";
 import { Payload } from "./MessageTable";
@@ -34,10 +34,34 @@ interface Details extends Row {
   details: Record<string, string>;
 }
 
+const TABS = [
+  ["clients", "Connections"],
+  ["events", "Events"],
+  ["bans", "Bans"],
+  ["traces", "Traces"],
+];
+
+interface FrameProps {
+  tab: string;
+  about: string;
+  actions?: ComponentChildren;
+  children: ComponentChildren;
+}
+
+/** The frame of the pages that share the tabs of this section. */
+export function ClientsPage({ tab, children, ...page }: FrameProps) {
+  return (
+    <Page title="Clients" {...page}>
+      <Tabs tabs={TABS.map(([id, label]) => [label, href(id)])} current={TABS.findIndex(([id]) => id === tab)} />
+      {children}
+    </Page>
+  );
+}
+
 export function Clients() {
   const protocol = useStore(route).query.get("protocol") ?? "";
   return (
-    <Page title="Clients" about="Who is connected now, by any protocol.">
+    <ClientsPage tab="clients" about="Who is connected now, by any protocol.">
       <RemoteList<Row>
         name="clients"
         label="Clients"
@@ -83,7 +107,7 @@ export function Clients() {
           ["Connected", (it) => <Ago millis={it.since} />],
         ]}
       />
-    </Page>
+    </ClientsPage>
   );
 }
 

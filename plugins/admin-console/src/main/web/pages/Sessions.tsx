@@ -7,12 +7,13 @@ import { actsAs } from "../api/session";
 import type { Will } from "../api/types";
 import { go, href } from "../route";
 import { count, duration } from "../text/format";
-import { confirm } from "../ui/dialogs";
+import { confirm, openDialog } from "../ui/dialogs";
 import { Await, Badge, Card, Empty, Facts, Page } from "../ui/layout";
 import { NameLink } from "../ui/Name";
 import { LocalList, RemoteList } from "../ui/tables";
 import { Ago, Text, TextOr } from "../ui/Text";
 import { WillCard } from "./Clients";
+import { DeleteSessions } from "./DeleteSessions";
 
 interface Common {
   clientId: string;
@@ -54,7 +55,17 @@ const behind = (session: Common) => `${session.behindExact ? "" : "at least "}${
 
 export function Sessions() {
   return (
-    <Page title="Sessions" about="MQTT sessions that outlive their connection, and what waits for them.">
+    <Page
+      title="Sessions"
+      about="MQTT sessions that outlive their connection, and what waits for them."
+      actions={
+        actsAs("operator") && (
+          <button class="danger" onClick={() => openDialog(<DeleteSessions />)}>
+            Delete by filter
+          </button>
+        )
+      }
+    >
       <RemoteList<Common & { subscriptions: number }>
         name="sessions"
         label="Sessions"

@@ -1,0 +1,66 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useState } from "preact/hooks";
+import { change, request } from "../api/client";
+import { plural } from "../text/format";
+import { FormDialog } from "../ui/dialogs";
+import { Input, Select, useForm } from "../ui/fields";
+import { Text } from "../ui/Text";
+
+interface Preview {
+  /** The filter that was counted, as JSON. */
+  of: string;
+  sessions: number;
+  examples: string[];
+}
+
+/** Counts the matching sessions first, and offers the deletion only for the filter that was counted. */
+export function DeleteSessions() {
+  const [values, field] = useForm({ pattern: "", user: "", hours: "", connected: "keep" });
+  const [counted, setCounted] = useState<Preview>();
+  const filter = {
+    pattern: values.pattern || undefined,
+    user: values.user || undefined,
+    disconnectedSeconds: values.hours ? Number(values.hours) * 3600 : undefined,
+    includeConnected: values.connected === "delete",
+  };
+  const of = JSON.stringify(filter);
+  const preview = counted?.of === of ? counted : undefined;
+  const submit = async () => {
+    if (!preview) {
+      setCounted({ ...(await request<Preview>("POST", "/sessions/delete", { ...filter, dryRun: true })), of });
+      return;
+    }
+    const { sessions } = await change<{ sessions: number }>("POST", "/sessions/delete", filter);
+    return `Deleted ${plural(sessions, "session")}`;
+  };
+  return (
+    <FormDialog title="Delete sessions" action={preview ? "Delete" : "Count"} danger={!!preview} onSubmit={submit}>
+      <p>The sessions that meet all conditions lose their subscriptions and the messages that wait for them.</p>
+      <Input label="Client id" hint="* matches any text and ? one character, as in pump-*." {...field("pattern")} />
+      <Input label="User" {...field("user")} />
+      <Input label="Offline for at least, in hours" digits {...field("hours")} />
+      <Select
+        label="Sessions with a connected client"
+        options={[
+          ["keep", "Keep them"],
+          ["delete", "Delete them, and close the client"],
+        ]}
+        {...field("connected")}
+      />
+      {preview && (
+        <p role="status">
+          This deletes <b>{plural(preview.sessions, "session")}</b>
+          {preview.examples.map((id, index) => (
+            <>
+              {index === 0 ? ": " : ", "}
+              <Text value={id} most={100} />
+            </>
+          ))}
+          {preview.sessions > preview.examples.length && ", …"}
+        </p>
+      )}
+    </FormDialog>
+  );
+}

@@ -107,6 +107,13 @@ class EventTopicTest {
                                                 .qos(MqttQos.AT_LEAST_ONCE)
                                                 .send())
                         .hasMessageContaining("Error Code");
+                assertThatThrownBy(
+                                () ->
+                                        client.publishWith()
+                                                .topic("$delayed/1/" + TOPIC + "/pump")
+                                                .qos(MqttQos.AT_LEAST_ONCE)
+                                                .send())
+                        .hasMessageContaining("Error Code");
                 producer.send(new ProducerRecord<>("mqtt", TOPIC + "/pump", "forged")).get();
                 assertThatThrownBy(
                                 () ->

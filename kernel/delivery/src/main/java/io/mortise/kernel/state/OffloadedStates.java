@@ -189,6 +189,24 @@ final class OffloadedStates<V> {
         }
     }
 
+    /**
+     * Returns true if a state exists now, without loading it. A scan of the index also finds states
+     * whose deletion was not written yet when the scan began. May block.
+     */
+    boolean exists(StateLog.Shard<V> shard, String key) {
+        ShardTracker shelf = shelf(shard);
+        shard.lock.lock();
+        try {
+            boolean inMemory = shard.states.containsKey(key);
+            if (inMemory || shelf.dirty.containsKey(key) || shelf.deleting.contains(key)) {
+                return inMemory;
+            }
+        } finally {
+            shard.lock.unlock();
+        }
+        return read(shard, key) != null;
+    }
+
     private StateIndex.@Nullable Found read(StateLog.Shard<V> shard, String key) {
         try {
             return index.get(shard.index, key);

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A durable key-value store for small, authoritative state. An internal topic with one partition
@@ -447,6 +449,40 @@ public final class StateLog<V> {
                             shard,
                             visitor,
                             (key, whole) -> visitor.accept(key, codec.decode(key, whole)));
+        }
+        return complete;
+    }
+
+    /**
+     * Visits once the key of each state that meets both conditions. Offloaded states are not loaded
+     * into memory. The conditions must be fast, but the visitor may block. May block.
+     *
+     * @return false if states may have been missed because their shard was being reloaded
+     */
+    public boolean eachKeyWhere(
+            Predicate<String> ofKey, Predicate<V> ofState, Consumer<String> visitor) {
+        boolean complete = true;
+        for (Shard<V> shard : shards) {
+            Set<String> inMemory = new HashSet<>(); // Their rows in the index may be outdated.
+            List<String> matching = new ArrayList<>();
+            complete &=
+                    scan(
+                            shard,
+                            (key, state) -> {
+                                inMemory.add(key);
+                                if (ofKey.test(key) && ofState.test(state)) {
+                                    matching.add(key);
+                                }
+                            },
+                            (key, whole) -> {
+                                if (ofKey.test(key)
+                                        && !inMemory.contains(key)
+                                        && ofState.test(codec.decode(key, whole))
+                                        && (sleeping == null || sleeping.exists(shard, key))) {
+                                    visitor.accept(key);
+                                }
+                            });
+            matching.forEach(visitor);
         }
         return complete;
     }

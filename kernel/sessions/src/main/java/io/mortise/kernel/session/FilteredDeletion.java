@@ -10,9 +10,7 @@ import io.mortise.spi.TenantId;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -45,39 +43,14 @@ final class FilteredDeletion {
 
     /** Visits the keys of the matching sessions. */
     void eachMatch(Consumer<String> visitor) {
-        requireLoaded();
-        // A session that is in use can also have a row in the index, and must be visited once.
-        Set<String> inUse = new HashSet<>();
-        for (StateLog.Shard<StoredSession> shard : log.shards()) {
-            log.each(shard, (key, _) -> inUse.add(key));
-        }
-        Consumer<String> ifMatching =
-                key -> {
-                    if (matches(key)) {
-                        visitor.accept(key);
-                    }
-                };
-        inUse.forEach(ifMatching);
-        log.eachKey(
-                key -> {
-                    if (!inUse.contains(key)) {
-                        ifMatching.accept(key);
-                    }
-                });
-        requireLoaded();
-    }
-
-    private void requireLoaded() {
-        if (!log.readable()) {
+        if (!log.readable() || !log.eachKeyWhere(this::matchesKey, this::matches, visitor)) {
             throw new RefusedException(
                     Reason.NOT_READY, "not all sessions are loaded; try again later");
         }
     }
 
-    private boolean matches(String key) {
-        return key.startsWith(keyPrefix)
-                && filter.matchesId(StateLog.id(key))
-                && log.with(key, this::matches);
+    private boolean matchesKey(String key) {
+        return key.startsWith(keyPrefix) && filter.matchesId(StateLog.id(key));
     }
 
     private boolean matches(@Nullable StoredSession stored) {

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.kernel.state.StateRecords;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.storage.KeyValueBatch;
@@ -16,6 +17,7 @@ import io.mortise.spi.storage.KeyValueSpace;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -59,6 +61,22 @@ class SleepingSessionsTest {
             assertThat(client.payloads()).containsExactly("x");
         }
         assertThat(inMemory()).isEqualTo(40);
+    }
+
+    @Test
+    void aFilterFindsEachOnceWithoutLoadingIt() {
+        sleepers(40, 100_000);
+        world.connected("c1", false, 100_000, 10);
+        world.connected("c2", true, 0, 10); // deletes the session, whose row is still in the index
+        List<String> found = new ArrayList<>();
+
+        world.registry
+                .directory()
+                .eachMatching(
+                        TenantId.DEFAULT, new SessionFilter("c", null, null, 0, true), found::add);
+
+        assertThat(found).hasSize(39).doesNotHaveDuplicates().doesNotContain("c2");
+        assertThat(inMemory()).isOne();
     }
 
     @Test

@@ -376,7 +376,7 @@ class IncompleteLogTest {
                 "UPDATE signs SET j = json_array(TIME '-130:01:02.5', TIME '-00:00:01', TIME"
                         + " '10:00:00')");
         assertThat(pipelines.broker.read(topic, 2).getLast().value().replace("\\", ""))
-                .contains("[\"-130:01:02.5\",\"-00:00:01\",\"10:00:00\"]");
+                .contains("[\"-130:01:02.500000\",\"-00:00:01.000000\",\"10:00:00.000000\"]");
     }
 
     @Test

@@ -16,6 +16,8 @@ import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
@@ -188,8 +190,8 @@ final class NotedDeliveries {
     }
 
     /**
-     * Finishes a message that the client already has or that no longer exists: sends PUBREL at QoS
-     * 2, and otherwise frees the identifier.
+     * Finishes a message that the client already has or may not read, or that no longer exists:
+     * sends PUBREL at QoS 2, and otherwise frees the identifier.
      */
     private void release(Entry entry) {
         removeFirst();
@@ -309,10 +311,21 @@ final class NotedDeliveries {
     }
 
     private void found(Entry entry, RecordView record) {
-        if (hand(entry, record)) {
+        if (entry.fresh() == null && !mayRead(record)) {
+            release(entry);
+        } else if (hand(entry, record)) {
             inFlight.state(inFlight.find(entry.id()), InFlight.SENT);
             removeFirst();
         }
+    }
+
+    /** The access rules, or the user of the session, may have changed since the first delivery. */
+    private boolean mayRead(RecordView record) {
+        return session.context()
+                .delivery
+                .services()
+                .security()
+                .allowed(session, Operation.READ, ResourceType.TOPIC, record.address().toString());
     }
 
     private boolean hand(Entry entry, RecordView record) {

@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Session.End;
 

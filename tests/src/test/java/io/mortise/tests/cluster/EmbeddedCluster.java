@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 import java.io.IOException;
@@ -206,7 +207,14 @@ final class EmbeddedCluster implements AutoCloseable {
         if (before != id) {
             int third = 3 - before - id;
             stop(third);
-            createTopic("filler-" + System.nanoTime(), Map.of());
+            try {
+                createTopic("filler-" + System.nanoTime(), Map.of());
+            } catch (ExecutionException e) {
+                // The client repeats the request if a busy machine causes an election meanwhile.
+                if (!(e.getCause() instanceof TopicExistsException)) {
+                    throw e;
+                }
+            }
             stop(before);
             start(third);
             outcome.call();
@@ -279,11 +287,19 @@ final class EmbeddedCluster implements AutoCloseable {
         return client;
     }
 
+    /** Waits for a node's MQTT port, which a node that has just started opens last. */
+    int mqttPort(int id) {
+        Await.until(
+                "the MQTT port of node " + id,
+                () -> node(id).endpoints().stream().anyMatch(it -> it.listener().equals("mqtt")));
+        return node(id).port("mqtt");
+    }
+
     private Mqtt5BlockingClient mqttClient(int node, String id) {
         return Mqtt5Client.builder()
                 .identifier(id)
                 .serverHost("127.0.0.1")
-                .serverPort(node(node).port("mqtt"))
+                .serverPort(mqttPort(node))
                 .buildBlocking();
     }
 

@@ -33,7 +33,7 @@ class FleetFailoverTest {
                     Mqtt5Client.builder()
                             .identifier("pump")
                             .serverHost("127.0.0.1")
-                            .serverPort(cluster.node(cluster.passive()).port("mqtt"))
+                            .serverPort(cluster.mqttPort(cluster.passive()))
                             .buildBlocking();
             assertThatExceptionOfType(Mqtt5ConnAckException.class)
                     .isThrownBy(banned::connect)

@@ -128,7 +128,7 @@ public interface Session {
      */
     void close(End end);
 
-    /** What a delivery in flight waits for. */
+    /** The acknowledgement that the session expects next for a delivery in flight. */
     enum DeliveryStage {
         /** The identifier is not in flight, or the session does not report stages. */
         UNKNOWN,

@@ -75,16 +75,7 @@ final class GrowthTest {
     void sleepingSessionsWithWildcardsOverManyTopics() throws Exception {
         int topics = DEEP ? 1_000 : 50;
         int sessions = DEEP ? 1_000_000 : 1_000;
-        inParallel("topics", topics, 20, i -> publish("site" + i + "/created", i));
-        inParallel(
-                "sessions",
-                sessions,
-                200,
-                i -> {
-                    try (var device = new DeviceClient(broker.mqttPort(), "device-" + i, true)) {
-                        device.subscribe("+/device" + i + "/#", 1);
-                    }
-                });
+        createSleepingSessions(topics, sessions);
         int returning = DEEP ? 1_000 : 200;
         int step = sessions / returning;
         inParallel(
@@ -114,16 +105,7 @@ final class GrowthTest {
     void aFleetThatReturnsAtOnceIsNotRefused() throws Exception {
         int topics = DEEP ? 1_000 : 50;
         int sessions = DEEP ? 10_000 : 500;
-        inParallel("topics", topics, 20, i -> publish("site" + i + "/created", i));
-        inParallel(
-                "sessions",
-                sessions,
-                200,
-                i -> {
-                    try (var device = new DeviceClient(broker.mqttPort(), "device-" + i, true)) {
-                        device.subscribe("+/device" + i + "/#", 1);
-                    }
-                });
+        createSleepingSessions(topics, sessions);
         inParallel(
                 "messages",
                 sessions,
@@ -167,6 +149,19 @@ final class GrowthTest {
     @Tag("deep")
     void tenGigabytesOfLargeRetainedMessages() throws Exception {
         retainAndRead(20_000, 500_000, 1);
+    }
+
+    private void createSleepingSessions(int topics, int sessions) throws Exception {
+        inParallel("topics", topics, 20, i -> publish("site" + i + "/created", i));
+        inParallel(
+                "sessions",
+                sessions,
+                200,
+                i -> {
+                    try (var device = new DeviceClient(broker.mqttPort(), "device-" + i, true)) {
+                        device.subscribe("+/device" + i + "/#", 1);
+                    }
+                });
     }
 
     private void retainAndRead(int count, int bytes, int subscribers) throws Exception {

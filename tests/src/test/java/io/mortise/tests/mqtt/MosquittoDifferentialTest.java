@@ -50,7 +50,7 @@ class MosquittoDifferentialTest {
      */
     private static final int ALIASES = 5;
 
-    /** How the clients of a scenario speak. */
+    /** The protocol variant that the clients of a scenario use. */
     enum Dialect {
         V3_1_1(ProtocolVersion.V3_1_1),
         V3_1(ProtocolVersion.V3_1),

@@ -31,7 +31,7 @@ final class SessionSubscriptions {
     private final int fewPartitions;
     private final Map<String, SubscriberFilter> bounds = new HashMap<>();
 
-    /** How many filters begin with each literal level, except for the reserved ones. */
+    /** The number of filters for each literal first level. Reserved levels are not counted. */
     private final Map<String, Integer> firstLevels = HashMap.newHashMap(1);
 
     /** How many filters begin with a wildcard. */

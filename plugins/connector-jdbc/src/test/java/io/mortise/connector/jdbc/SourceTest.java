@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.jdbc.TestDatabase.Kind;
+import io.mortise.connector.jdbc.database.Column;
+import io.mortise.connector.jdbc.database.Database;
 import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Settings;
@@ -24,6 +26,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
@@ -144,6 +148,31 @@ class SourceTest {
                 SourceRun run = source.task()) {
             bring(run, 24);
             assertThat(texts(source)).hasSize(24).doesNotHaveDuplicates();
+        }
+    }
+
+    /** Releases up to 0.5.0 stored a binary position as text, with U+FFFD for invalid bytes. */
+    @Test
+    void aBinaryPositionOfAnEarlierReleaseSkipsNoRow() throws Exception {
+        TestDatabase mariadb = TestDatabase.of(Kind.MARIADB);
+        mariadb.execute(
+                "CREATE TABLE " + table + " (b varbinary(4) PRIMARY KEY)",
+                "INSERT INTO " + table + " VALUES ('a'), ('b'), (x'6280'), (x'6281'), ('c')");
+        try (Database database = Database.open(DRIVERS, mariadb.url(), "shop", "");
+                PreparedStatement after =
+                        database.connection()
+                                .prepareStatement(
+                                        "SELECT count(*) FROM " + table + " WHERE b > ?")) {
+            Column column = database.describe(table).column("b");
+            for (var remaining : Map.of("a", 4, "b\uFFFD", 3, "\\x6280", 2).entrySet()) {
+                database.dialect().bindText(after, 1, column, remaining.getKey());
+                try (ResultSet count = after.executeQuery()) {
+                    count.next();
+                    assertThat(count.getInt(1))
+                            .as(remaining.getKey())
+                            .isEqualTo(remaining.getValue());
+                }
+            }
         }
     }
 

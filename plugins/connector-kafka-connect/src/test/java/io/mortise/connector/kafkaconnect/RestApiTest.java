@@ -109,6 +109,21 @@ final class RestApiTest {
         }
     }
 
+    @Test
+    void aBodyAboveTheLimitIsRefusedWithThatLimit() throws Exception {
+        String head =
+                "POST /connectors HTTP/1.1\r\nAuthorization: Bearer %s\r\nContent-Length: 1048577\r\n\r\n"
+                        .formatted(Files.readString(folder.resolve("data/admin.token")).strip());
+        try (var socket =
+                new Socket(
+                        InetAddress.getLoopbackAddress(), broker.broker().port("kafka-connect"))) {
+            socket.getOutputStream().write(head.getBytes(UTF_8));
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .startsWith("HTTP/1.1 413")
+                    .contains("\"error_code\":413", "limit of 1 MB");
+        }
+    }
+
     private static double reservedBytes() {
         return broker.broker()
                 .administration()

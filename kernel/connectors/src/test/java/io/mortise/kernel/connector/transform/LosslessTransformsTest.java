@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Where Kafka's transforms change or lose a value, these keep it or refuse the record. */
+/** Tests inputs that Kafka's transforms change silently. Each must be kept or refused. */
 class LosslessTransformsTest {
     @ParameterizedTest
     @CsvSource(

@@ -94,9 +94,7 @@ public final class RowMapper {
             return deletion(record, found);
         }
         for (var member : object.properties()) {
-            if (!isInKey(keyParts, member.getKey(), member.getValue())) {
-                member(found, given, document, member.getKey(), member.getValue());
-            }
+            member(found, given, document, keyParts, member.getKey(), member.getValue());
         }
         clearAbsent(document, found, given);
         for (String name : document.unchanged()) {
@@ -152,7 +150,12 @@ public final class RowMapper {
     }
 
     private void member(
-            @Nullable Object[] found, BitSet given, Document document, String name, JsonNode value)
+            @Nullable Object[] found,
+            BitSet given,
+            Document document,
+            Map<String, JsonNode> keyParts,
+            String name,
+            JsonNode value)
             throws RecordMappingException {
         int place = table.columnIndex(name);
         if (place < 0) {
@@ -180,15 +183,15 @@ public final class RowMapper {
         } else if (!keys.contains(table.columns().get(place).name())) {
             throw new RecordMappingException(
                     "column '" + table.columns().get(place).name() + "' is given twice");
-        } else if (!value.isNull()) {
+        } else if (!value.isNull() && !isInKey(keyParts, place, value)) {
             requireSameAsKey(table.columns().get(place), found[place], value, document.type(name));
         }
     }
 
     /** Returns true if the key's part for the field's column holds the field's value. */
-    private boolean isInKey(Map<String, JsonNode> keyParts, String name, JsonNode value) {
+    private boolean isInKey(Map<String, JsonNode> keyParts, int place, JsonNode value) {
         for (var part : keyParts.entrySet()) {
-            if (table.columnIndex(part.getKey()) == table.columnIndex(name)) {
+            if (table.columnIndex(part.getKey()) == place) {
                 return holds(part.getValue(), ExtendedJson.unwrap(value));
             }
         }

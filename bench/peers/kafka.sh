@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Apache Kafka from its jars as a peer: one KRaft node.
-#   kafka.sh fetch LIBS | start LIBS DIR PORT [CPU] | restart LIBS DIR PORT [CPU] | stop DIR | tool LIBS CLASS ARGS...
+#   kafka.sh fetch LIBS | format LIBS DIR PORT | start LIBS DIR PORT [CPU] | restart LIBS DIR PORT [CPU] | stop DIR | tool LIBS CLASS ARGS... | version
 # Environment: JAVA (java of JDK 17 or later), KAFKA_VERSION (4.3.1), KAFKA_HEAP (1g), KAFKA_CONTROLLER_PORT (PORT + 1),
 #   KAFKA_EXTRA_CONFIG (lines that override server.properties)
 set -euo pipefail
@@ -85,10 +85,10 @@ start() { # LIBS DIR PORT [CPU]: over the data that is there
         "-Dlog4j2.configurationFile=$libs/log4j2.properties" -Dbench.log=INFO -cp "$libs/*" \
         kafka.Kafka "$dir/server.properties" > "$dir/broker.log" 2>&1 &
     echo $! > "$dir/pid"
-    for _ in $(seq 720); do
+    for _ in $(seq 3600); do
         grep -qs 'Kafka Server started' "$dir/broker.log" && exit 0
         kill -0 "$(cat "$dir/pid")" 2> /dev/null || break
-        sleep 0.25
+        sleep 0.05
     done
     echo "Kafka did not come up, see $dir/broker.log" >&2
     exit 1
@@ -98,6 +98,7 @@ command=${1:-}
 [ $# -gt 0 ] && shift
 case $command in
     fetch) fetch "$1" ;;
+    format) format "$@" ;;
     start)
         format "$@"
         start "$@"
@@ -113,5 +114,6 @@ case $command in
         shift
         run_java "$libs" 512m "$@"
         ;;
+    version) echo "Apache Kafka $version" ;;
     *) sed -n '5,7p' "$0" >&2; exit 2 ;;
 esac

@@ -34,6 +34,6 @@ CONF
         kill "$pid" 2> /dev/null || true
         while kill -0 "$pid" 2> /dev/null; do sleep 0.1; done
         ;;
-    version) "$bin" -h | head -1 ;;
+    version) { "$bin" -h || true; } | sed -n '1s/ version//p' ;;
     *) sed -n '5p' "$0" >&2; exit 2 ;;
 esac

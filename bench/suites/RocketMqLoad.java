@@ -33,7 +33,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * line for each measurement, which begins with its kind. Two of them take turns: each measurement
  * waits for a line of input, or its end, and {@code your-turn} is printed between two.
  *
- * <p>Arguments: the broker's address and process, seconds of warm-up, seconds of a run, runs.
+ * <p>Arguments: the broker's address and process, seconds of warm-up, seconds of a run, runs, and
+ * whether to measure retries.
  */
 final class RocketMqLoad {
     private static final int THREADS = 16;
@@ -46,6 +47,7 @@ final class RocketMqLoad {
     private final int warmUpSeconds;
     private final int seconds;
     private final int runs;
+    private final boolean withRetries;
     private final DefaultMQAdminExt admin = new DefaultMQAdminExt();
     private final TransactionMQProducer producer = new TransactionMQProducer("load");
 
@@ -59,6 +61,7 @@ final class RocketMqLoad {
         warmUpSeconds = Integer.parseInt(arguments[2]);
         seconds = Integer.parseInt(arguments[3]);
         runs = Integer.parseInt(arguments[4]);
+        withRetries = Boolean.parseBoolean(arguments[5]);
     }
 
     public static void main(String[] arguments) {
@@ -81,7 +84,7 @@ final class RocketMqLoad {
         producer.start();
         IO.readln();
         long sent = sends("sends", () -> producer.send(new Message("sends", BODY)));
-        long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUpSeconds);
+        long warm = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUpSeconds) / 2;
         for (int pass = 0; System.nanoTime() < warm; pass++) {
             consume("warm-up", "sends", "warm-up-" + pass, sent);
         }
@@ -97,9 +100,11 @@ final class RocketMqLoad {
                                 producer.sendMessageInTransaction(
                                         new Message("transactions", BODY), null));
         consume("check", "transactions", "committed", committed);
-        giveWay();
-        retries("retries-pull", false);
-        retries("retries-pop", true);
+        if (withRetries) {
+            giveWay();
+            retries("retries-pull", false);
+            retries("retries-pop", true);
+        }
     }
 
     private static void giveWay() {
@@ -228,11 +233,10 @@ final class RocketMqLoad {
 
     private String rates(long messages, long begunNanos, long cpuBefore) {
         double cpu = Math.max(1, cpuNanos() - cpuBefore);
-        return " rate=%d cpu_us=%s per_core=%d"
+        return " rate=%d cpu_us=%s"
                 .formatted(
                         Math.round(messages * 1e9 / (System.nanoTime() - begunNanos)),
-                        Math.round(cpu / messages / 10) / 100.0,
-                        Math.round(messages * 1e9 / cpu));
+                        Math.round(cpu / messages / 10) / 100.0);
     }
 
     private static String percentiles(List<Long> nanos) {

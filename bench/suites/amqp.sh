@@ -1,21 +1,12 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# RabbitMQ's PerfTest beside Debian's RabbitMQ: FIRST_WARMUP (120) s for each broker, until the JVM has compiled what there is, WARMUP (10) s for
-# each setting, then SECONDS_EACH (10) s measured while the load goes on. And how fast clients declare, bind and delete QUEUES (10000) durable
-# queues, one after the other on each of some connections. Sourced by bench/run.
-first=${FIRST_WARMUP:-120} warmup=${WARMUP:-10} seconds=${SECONDS_EACH:-10}
-peer_port=39672
+# RabbitMQ's PerfTest beside Debian's RabbitMQ, and the rate at which clients declare, bind and delete durable queues.
+# Both brokers stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
+first=${FIRST_WARMUP:-15} warmup=${WARMUP:-3} seconds=${SECONDS_EACH:-4}
+peer_port=29672
 perf_libs=$root/bench/target/peers/perf-test
 
-settings() { # every setting: KIND PRODUCERS SIZE
-    local kind size producers
-    for kind in transient confirmed; do
-        for size in 100 1024; do
-            for producers in 1 4; do echo "$kind $producers $size"; done
-        done
-    done
-}
 perf_test() { # PORT QUEUE SECONDS KIND PRODUCERS SIZE
     local options=(-h "amqp://localhost:$1" -x "$5" -y "$5" -s "$6" -z "$3" -u "$2" -ad false -mf compact)
     case $4 in
@@ -24,39 +15,36 @@ perf_test() { # PORT QUEUE SECONDS KIND PRODUCERS SIZE
     esac
     taskset -c $loader_cpu bash bench/peers/rabbitmq.sh tool "$perf_libs" "${options[@]}" 2> /dev/null
 }
-# Every second the tool prints "TIME s SENT msg/s RECEIVED msg/s [confirm latencies] consumer latencies", each min/median/75th/95th/99th.
-measure() { # PID PORT FILE KIND PRODUCERS SIZE
-    local before after began ended line load
-    perf_test "$2" "$4-$5-$6" $((warmup + seconds + 2)) "$4" "$5" "$6" > "$work/perf-test.txt" &
-    load=$!
-    sleep "$warmup"
-    before=$(cpu_ms "$1") began=$(date +%s%N)
-    sleep "$seconds"
-    after=$(cpu_ms "$1") ended=$(date +%s%N)
-    wait $load
-    line=$(grep -E '^[0-9.]+s ' "$work/perf-test.txt" | tail -n $((seconds + 2)) | head -n "$seconds" |
-        awk -v cpu=$((after - before)) -v ns=$((ended - began)) '{
-            for (i = NF; i > 0 && $i !~ /\//; i--);
-            split($i, latency, "/"); rate += $4; p50 += latency[2]; p99 += latency[5]; n++
-        } END {
-            rate /= n; us = cpu * 1e12 / (rate * ns)
-            printf "rate=%.0f p50_ms=%.1f p99_ms=%.1f cpu_us=%.2f per_core=%.0f", rate, p50 / n / 1000, p99 / n / 1000, us, 1e6 / us
-        }')
-    line="$line rss_mib=$(rss_mib "$1")"
-    echo "$line" >> "$3"
-    echo "${3##*/} $line" >&2
+
+await_reports() { # COUNT PID
+    until [ "$(grep -cE '^[0-9.]+s ' "$work/perf-test.txt")" -ge "$1" ]; do
+        kill -0 "$2" 2> /dev/null || fail "PerfTest has ended early; see $work/perf-test.txt"
+        sleep 0.05
+    done
 }
-measure_all() { # PID PORT SIDE
-    local kind producers size
-    perf_test "$2" warm "$first" transient 1 100 > /dev/null
-    while read -r kind producers size; do
-        measure "$1" "$2" "$work/$3-$kind-$producers-$size.txt" "$kind" "$producers" "$size"
-    done < <(settings)
+# Every second the tool prints "TIME s SENT msg/s RECEIVED msg/s [confirm latencies] consumer latencies", each min/median/75th/95th/99th.
+measure() { # SIDE WARMUP_SECONDS KIND PRODUCERS SIZE
+    local port=$peer_port broker=$peer before after load
+    [ "$1" = peer ] || port=$amqp_port broker=$pid
+    : > "$work/perf-test.txt"
+    perf_test "$port" perf $(($2 + seconds + 1)) "${@:3}" >> "$work/perf-test.txt" &
+    load=$!
+    await_reports "$2" $load
+    before=$(cpu_ms "$broker")
+    await_reports $(($2 + seconds)) $load
+    after=$(cpu_ms "$broker")
+    wait $load
+    amqp-delete-queue -u "amqp://127.0.0.1:$port" -q perf > /dev/null # A backlog would slow down the next run.
+    grep -E '^[0-9.]+s ' "$work/perf-test.txt" | sed -n "$(($2 + 1)),$(($2 + seconds))p" | awk -v cpu=$((after - before)) '{
+        for (i = NF; i > 0 && $i !~ /\//; i--);
+        split($i, latency, "/"); received += $4; p99 += latency[5]
+    } END {printf "rate=%.0f p99_ms=%.1f cpu_us=%.2f", received / NR, p99 / NR / 1000, cpu * 1000 / received}'
 }
 
 start_rabbitmq() {
     bash bench/peers/rabbitmq.sh start "$work/rabbitmq" $peer_port $broker_cpu
-    pids+=("$(cat "$work/rabbitmq/pid")")
+    peer=$(< "$work/rabbitmq/pid")
+    pids+=("$peer")
 }
 stop_rabbitmq() {
     bash bench/peers/rabbitmq.sh stop "$work/rabbitmq"
@@ -70,29 +58,28 @@ amqp() { # PARTS...
 }
 
 messages() {
+    local i load side figures
+    local -A names=(["transient 1 100"]="transient, 1 pair, 100 B" ["confirmed 1 100"]="confirmed, 1 pair, 100 B" ["confirmed 4 1024"]="confirmed, 4 pairs, 1 KB")
     bash bench/peers/rabbitmq.sh fetch "$perf_libs"
-    local i kind producers size side key
-    rm -f "$work"/{mortise,rabbitmq}-*.txt
+    start_mortise "$broker_cpu"
+    start_rabbitmq
+    # RabbitMQ's JIT compiles code when it is loaded, and needs no such warm-up.
+    for load in transient confirmed; do measure mortise "$first" $load 1 100 > /dev/null; done
     for i in $(seq "$runs"); do
-        start_mortise $broker_cpu
-        measure_all "$pid" "$amqp_port" mortise
-        stop_pid "$pid"
-        start_rabbitmq
-        measure_all "$(cat "$work/rabbitmq/pid")" $peer_port rabbitmq
-        stop_rabbitmq
-    done
-    echo "RabbitMQ's PerfTest, as many consumers as producers, one queue, prefetch 1000, median of $runs; transient: no confirms, automatic acknowledgement; confirmed: persistent, 1000 unconfirmed at most, each acknowledged; Mortise: durability DISK, engine segment; $(bash bench/peers/rabbitmq.sh version)"
-    printf '%-24s %-9s %9s %10s %10s %9s %15s %8s\n' setting broker messages/s p50_ms p99_ms CPU_us "messages/s core" RSS_MiB
-    while read -r kind producers size; do
-        for side in mortise rabbitmq; do
-            key=$work/$side-$kind-$producers-$size.txt
-            printf '%-24s %-9s %9s %10s %10s %9s %15s %8s\n' "$kind ${producers}x ${size}B" $side "$(of "$key" rate)" "$(of "$key" p50_ms)" \
-                "$(of "$key" p99_ms)" "$(of "$key" cpu_us)" "$(of "$key" per_core)" "$(of "$key" rss_mib)"
+        for load in "transient 1 100" "confirmed 1 100" "confirmed 4 1024"; do
+            for side in $(sides_in_turn "$i"); do
+                # shellcheck disable=SC2086 # a load is three words
+                figures=$(measure "$side" "$warmup" $load)
+                sample "$side" "${names[$load]}" "$figures"
+            done
         done
-        printf '%-24s %-9s %9s %21s %25s\n' "" ratio "$(ratio "$(of "$work/mortise-$kind-$producers-$size.txt" rate)" "$(of "$work/rabbitmq-$kind-$producers-$size.txt" rate)")" \
-            "$(ratio "$(of "$work/mortise-$kind-$producers-$size.txt" p99_ms)" "$(of "$work/rabbitmq-$kind-$producers-$size.txt" p99_ms)")" \
-            "$(ratio "$(of "$work/mortise-$kind-$producers-$size.txt" per_core)" "$(of "$work/rabbitmq-$kind-$producers-$size.txt" per_core)")"
-    done < <(settings)
+    done
+    heading "AMQP 0-9-1" "Beside $(bash bench/peers/rabbitmq.sh version), Debian's release, with RabbitMQ's PerfTest: pairs of a producer and a consumer on one classic queue. Transient messages have no confirms or acknowledgements. Confirmed ones are persistent, with up to 1 000 unconfirmed, and each is acknowledged. Mortise uses the durability \`DISK\`. A run lasts $seconds s, and p99 is the mean of each second's."
+    compare RabbitMQ 'rate:messages/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
+    memory_after_load RabbitMQ "$peer"
+    kill_pid "$pid"
+    stop_rabbitmq
+    rm -rf "$dir"
 }
 
 declare_queues() { # PORT CONNECTIONS

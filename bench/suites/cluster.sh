@@ -103,35 +103,29 @@ leader_of() { # SIDE
 
 window() { # SIDE SIZE WINDOW LINGER_MS WARMUP_SECONDS
     "$JAVA" -XX:+UseSerialGC -Xms512m -Xmx512m "${jvm_flags[@]}" -cp "$class_path" io.mortise.bench.KafkaWindow --topic=bench \
-        "--bootstrap=${cluster_servers[$1]}" "--pids=${cluster_pids[$1]}" "--size=$2" "--window=$3" "--linger=$4" "--warmup=$5" "--seconds=${SECONDS_EACH:-6}"
+        "--bootstrap=${cluster_servers[$1]}" "--pids=${cluster_pids[$1]}" "--size=$2" "--window=$3" "--linger=$4" "--warmup=$5" "--seconds=${SECONDS_EACH:-4}"
 }
 
 cluster_throughput() {
-    local side load i line
+    local side load i figures size in_flight linger
     node_heap="-Xms1g -Xmx1g"
     start_mortise_cluster
     start_kafka_cluster
     for side in mortise kafka; do
         create_replicated_topic $side bench 4
-        window "$side" 100 64 0 "${FIRST_WARMUP:-60}" >&2
+        window "$side" 100 64 0 "${FIRST_WARMUP:-40}" >&2
     done
-    printf '%-22s %-8s %9s %8s %8s %8s %7s\n' 'bytes x in flight' side records/s p50_ms p99_ms cpu_us ratio
     for load in "100 1 0" "100 64 0" "100 512 0" "1024 512 0" "100 50000 5" "1024 10000 5"; do
+        read -r size in_flight linger <<< "$load"
         for i in $(seq "$runs"); do
-            for side in mortise kafka; do
-                # shellcheck disable=SC2086 # a load is three words
-                line=$(window "$side" $load "${WARMUP:-4}")
-                echo "$side $load, run $i: $line" >&2
-                echo "$line" >> "$work/cluster/$side $load"
+            for side in $(sides_in_turn "$i"); do
+                figures=$(window "${side/peer/kafka}" "$size" "$in_flight" "$linger" "${WARMUP:-3}")
+                sample "$side" "$size B, $in_flight in flight, \`linger.ms=$linger\`" "$figures"
             done
         done
-        for side in mortise kafka; do
-            line="$work/cluster/$side $load"
-            printf '%-22s %-8s %9s %8s %8s %8s %7s\n' "$(awk '{print $1 " x " $2}' <<< "$load")" "$side" "$(of "$line" rate)" "$(of "$line" p50_ms)" \
-                "$(of "$line" p99_ms)" "$(of "$line" cpu_us)" "$(ratio "$(of "$line" rate)" "$(of "$work/cluster/kafka $load" rate)")"
-        done
     done
-    echo "Mortise's elections: $(elections)"
+    heading Cluster "Beside three nodes of $(kafka_version) with three replicas, \`min.insync.replicas=2\` and \`flush.messages=1\`, so that both sides force a record before they acknowledge it. **All nodes and the client share the machine's cores and disk**, on loopback with mutual TLS between the nodes, so the figures do not predict three machines. One Java producer (\`acks=all\`, idempotent) keeps a fixed number of records in flight to 4 partitions. CPU is the sum of the three nodes. A run lasts ${SECONDS_EACH:-4} s. Mortise's elections, including the first: $(elections)."
+    compare Kafka 'rate:records/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     stop_cluster mortise
     stop_cluster kafka
 }

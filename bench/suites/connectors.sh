@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Documents of 1 KB into MongoDB and MySQL: MQTT, Mortise and its sink beside a Kafka producer, Apache Kafka and Kafka Connect's standalone worker.
-# Brokers and worker have one core, database and load the other. WARMUP_ROWS (300000), then ROWS (150000) a run. Sourced by bench/run.
+# Both pipelines stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
 warmup_rows=${WARMUP_ROWS:-300000} rows=${ROWS:-150000}
 peer_port=31092 worker_port=31083
 source "$root/bench/suites/databases.sh"
@@ -18,19 +18,18 @@ start_worker() { # with the options of connect-standalone.sh; sets worker
     worker=$!
 }
 
-carry() { # TOPIC PROTOCOL PORT FROM TO PID OF THE SINK [PID OF ITS BROKER]: one line of figures
-    local sink broker=0 broker_rss=0 line
-    sink=$(cpu_ms "$6")
-    [ $# = 6 ] || broker=$(cpu_ms "$7")
-    line=$(loader io.mortise.bench.PipelineFlow "--database=$url" "--topic=$1" "--protocol=$2" "--port=$3" "--from=$4" "--to=$5" | grep RESULT)
-    sink=$(($(cpu_ms "$6") - sink))
-    [ $# = 6 ] || broker=$(($(cpu_ms "$7") - broker)) broker_rss=$(rss_mib "$7")
-    echo "$line per_core=$((($5 - $4) * 1000 / (sink + broker))) cpu_us=$(ratio $(((sink + broker) * 1000)) $(($5 - $4)))" \
-        "without_kafka_cpu_us=$(ratio $((sink * 1000)) $(($5 - $4))) rss_mib=$(($(rss_mib "$6") + broker_rss)) without_kafka_rss_mib=$(rss_mib "$6")"
+carry() { # SIDE FROM TO: prints the figures of Mortise, or of Kafka and its worker together
+    local each line cpu=0 rss=0 processes=("$pid") flow=(--topic=ours --protocol=mqtt "--port=$mqtt_port")
+    [ "$1" = mortise ] || processes=("$worker" "$kafka") flow=(--topic=theirs --protocol=kafka "--port=$peer_port")
+    for each in "${processes[@]}"; do cpu=$((cpu - $(cpu_ms "$each"))); done
+    line=$(loader io.mortise.bench.PipelineFlow "--database=$url" "${flow[@]}" "--from=$2" "--to=$3" | grep RESULT)
+    for each in "${processes[@]}"; do cpu=$((cpu + $(cpu_ms "$each"))) rss=$((rss + $(rss_mib "$each"))); done
+    echo "$line cpu_us=$(ratio $((cpu * 1000)) $(($3 - $2))) rss_mib=$rss"
 }
 
 pipeline() { # DATABASE
-    local i key kafka from=0 to=$warmup_rows
+    local i side figures kafka from=0 to=$warmup_rows
+    local -A loads=([mongodb]="MongoDB, inserts" [mysql]="MySQL, upserts")
     start_database "$1"
     loader io.mortise.bench.PipelineTarget "$url" ours theirs
     start_mortise $broker_cpu
@@ -42,19 +41,13 @@ pipeline() { # DATABASE
     start_worker "$1"
     pids+=("$kafka" "$worker")
     for i in $(seq 0 "$runs"); do
-        carry ours mqtt $mqtt_port $from $to "$pid" >> "$work/mortise.txt"
-        carry theirs kafka $peer_port $from $to "$worker" "$kafka" >> "$work/peer.txt"
-        tail -qn 1 "$work/mortise.txt" "$work/peer.txt" >&2
-        [ "$i" != 0 ] || rm "$work/mortise.txt" "$work/peer.txt"
+        for side in $(sides_in_turn "$i"); do
+            figures=$(carry "$side" $from $to)
+            [ "$i" = 0 ] || sample "$side" "${loads[$1]}" "$figures"
+        done
         from=$to to=$((to + rows))
     done
     for i in "$pid" "$worker" "$kafka" "$database"; do kill_pid "$i"; done
-    echo "$1, 1 KB documents, $rows rows, median of $runs; rate: rows/s, per_core: rows per second of CPU"
-    printf '%-24s %10s %16s %8s\n' "" mortise "Kafka + Connect" ratio
-    for key in rate per_core cpu_us without_kafka_cpu_us rss_mib without_kafka_rss_mib; do
-        printf '%-24s %10s %16s %8s\n' $key "$(of "$work/mortise.txt" $key)" "$(of "$work/peer.txt" $key)" \
-            "$(ratio "$(of "$work/mortise.txt" $key)" "$(of "$work/peer.txt" $key)")"
-    done
     rm -rf "$work/database" "$work/kafka" "$dir/data"
 }
 
@@ -64,4 +57,6 @@ connectors() { # DATABASES...
     install_databases
     bash bench/peers/kafka.sh fetch "$kafka_libs"
     for each in "$@"; do pipeline "$each"; done
+    heading Connectors "JSON documents of 1 KB go into a database, through one task. Mortise takes them by MQTT at QoS 1 with the durability \`DISK\`, and writes them exactly once. The peer is $(kafka_version) without fsync and a standalone Kafka Connect worker, which writes at least once with MongoDB's sink or Debezium's JDBC sink. The latter needs a schema in each record. CPU and memory include the worker, but not the database. A run has $rows rows, after $warmup_rows for the warm-up."
+    compare "Kafka Connect" 'rate:rows/s:more|cpu_us:CPU, µs:less|rss_mib:resident, MiB:plain'
 }

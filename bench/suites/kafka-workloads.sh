@@ -7,9 +7,6 @@
 # shellcheck source=bench/suites/kafka.sh
 source "$root/bench/suites/kafka.sh"
 
-side() { # SIDE: sets side_pid, bootstrap
-    if [[ $1 == mortise-* ]]; then side_pid=$pid bootstrap=127.0.0.1:$kafka_port; else side_pid=$peer bootstrap=127.0.0.1:$peer_port; fi
-}
 start_sides() { # PARTITIONS, for each of $sides
     local one
     bash bench/peers/kafka.sh fetch "$kafka_libs"

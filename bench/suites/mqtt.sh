@@ -1,38 +1,40 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# MQTT pairs at full speed, beside mosquitto. WARMUP (15) s, then SECONDS_EACH (10) s measured; sourced by bench/run.
-warmup=${WARMUP:-15} seconds=${SECONDS_EACH:-10}
+# Pairs of MQTT clients at full speed, beside mosquitto. Both brokers stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
+first=${FIRST_WARMUP:-8} warmup=${WARMUP:-2} seconds=${SECONDS_EACH:-4}
 peer_port=31883
 
-mqtt() { # QOS
-    local qos=$1 i line
-    rm -f "$work/mortise.txt" "$work/peer.txt"
-    for i in $(seq "$runs"); do
-        start_mortise $broker_cpu
-        create_topic "bench$i" 4 DISK
-        line=$(loader io.mortise.bench.MqttFlow --port=$mqtt_port "--pid=$pid" "--prefix=bench$i" "--qos=$qos" "--warmup=$warmup" "--seconds=$seconds" | grep RESULT)
-        echo "mortise $i: $line" >&2
-        loader io.mortise.bench.TopicCheck --kind=mqtt "--bootstrap=localhost:$kafka_port" "--topic=bench$i" \
-            "--published=$(value "$line" published)" "--hash=$(value "$line" hash)" >&2
-        echo "$line" >> "$work/mortise.txt"
-        stop_pid "$pid"
-        bash bench/peers/mosquitto.sh start "$work/mosquitto" $peer_port $broker_cpu
-        pids+=("$(cat "$work/mosquitto/pid")")
-        line=$(loader io.mortise.bench.MqttFlow --port=$peer_port "--pid=$(cat "$work/mosquitto/pid")" "--prefix=bench$i" "--qos=$qos" "--warmup=$warmup" "--seconds=$seconds" | grep RESULT)
-        echo "mosquitto $i: $line" >&2
-        echo "$line" >> "$work/peer.txt"
-        bash bench/peers/mosquitto.sh stop "$work/mosquitto"
-        rm -rf "$work/mosquitto"
+mqtt_flow() { # SIDE QOS WARMUP_SECONDS
+    local port=$peer_port broker=$peer line
+    [ "$1" = peer ] || port=$mqtt_port broker=$pid
+    line=$(loader io.mortise.bench.MqttFlow "--port=$port" "--pid=$broker" --prefix=bench "--qos=$2" "--warmup=$3" "--seconds=$seconds" | grep RESULT)
+    [[ $line == *" lost=0 reordered=0 "* ]] || fail "Messages were lost or reordered by $1: $line"
+    [ "$1" = peer ] || published=$((published + $(value "$line" published))) hash=$((hash + 0x$(value "$line" hash)))
+    figures="$line p99_ms=$(awk -v us="$(value "$line" p99_us)" 'BEGIN {print us / 1000}')"
+}
+
+mqtt() { # QOS...
+    local qos i side figures published=0 hash=0
+    start_mortise "$broker_cpu"
+    create_topic bench 4 DISK
+    bash bench/peers/mosquitto.sh start "$work/mosquitto" $peer_port "$broker_cpu"
+    peer=$(< "$work/mosquitto/pid")
+    pids+=("$peer")
+    for qos in "$@"; do
+        mqtt_flow mortise "$qos" "$first" # mosquitto has no JIT compiler to warm up
+        for i in $(seq "$runs"); do
+            for side in $(sides_in_turn "$i"); do
+                mqtt_flow "$side" "$qos" "$warmup"
+                sample "$side" "QoS $qos" "$figures"
+            done
+        done
     done
-    echo "MQTT 3.1.1 QoS $qos, 8 pairs, 64 B, saturated, credit 100, median of $runs; Mortise: durability DISK, 4 partitions, engine segment; $(bash bench/peers/mosquitto.sh version 2> /dev/null || true), persistence without fsync"
-    printf '%-28s %12s %12s %8s\n' "" mortise mosquitto ratio
-    local key name
-    for key in rate cpu_us cores p50_us p99_us p999_us rss_mib lost reordered; do
-        name=$key
-        [ $key = rate ] && name="deliveries/s"
-        [ $key = cpu_us ] && name="broker CPU us per delivery"
-        printf '%-28s %12s %12s %8s\n' "$name" "$(of "$work/mortise.txt" $key)" "$(of "$work/peer.txt" $key)" \
-            "$(ratio "$(of "$work/mortise.txt" $key)" "$(of "$work/peer.txt" $key)")"
-    done
+    loader io.mortise.bench.TopicCheck --kind=mqtt "--bootstrap=localhost:$kafka_port" --topic=bench "--published=$published" "--hash=$(printf %016x $hash)" >&2
+    heading MQTT "Beside $(bash bench/peers/mosquitto.sh version), with persistence but without fsync. Eight pairs of MQTT 3.1.1 clients exchange messages of 64 B, with up to 100 in flight for each pair. Mortise stores every message in 4 partitions, and forces it to disk before it sends a PUBACK. A run lasts $seconds s."
+    compare mosquitto 'rate:deliveries/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
+    memory_after_load mosquitto "$peer"
+    kill_pid "$pid"
+    kill_pid "$peer"
+    rm -rf "$work/mosquitto" "$dir"
 }

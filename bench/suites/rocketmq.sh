@@ -1,27 +1,26 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# RocketMQ's remoting client beside Apache RocketMQ, 1 KB, 8 queues: synchronous sends and transactions of 16 threads, each WARMUP (50) s and then
-# RUNS times SECONDS_EACH (4) s; new groups that read what was sent, after as long a warm-up; how late retries come.
-# Both brokers are up and take turns run by run, since a virtual machine's speed changes from minute to minute. Sourced by bench/run.
-warmup=${WARMUP:-50} seconds=${SECONDS_EACH:-4}
+# RocketMQ's remoting client beside Apache RocketMQ: synchronous sends, push consumption, transactions, and optionally the lateness of retries.
+# Both brokers stay up and take turns. Sourced by bench/run; sizes: bench/README.md.
+warmup=${WARMUP:-25} seconds=${SECONDS_EACH:-4}
 rocketmq_libs=$root/bench/target/peers/rocketmq
 peer_name_port=29976 peer_broker_port=29911
 
 load() { # SIDE NAME_SERVER_PORT BROKER_PORT PID: reads its turns, and writes the other side's to descriptor 3
     local kind figures
-    taskset -c $loader_cpu bash bench/peers/rocketmq.sh tool "$rocketmq_libs" "$2" bench/suites/RocketMqLoad.java "127.0.0.1:$3" "$4" "$warmup" "$seconds" "$runs" |
+    taskset -c $loader_cpu bash bench/peers/rocketmq.sh tool "$rocketmq_libs" "$2" bench/suites/RocketMqLoad.java "127.0.0.1:$3" "$4" "$warmup" "$seconds" "$runs" "$with_retries" |
         grep --line-buffered -E '^your-turn$|^[a-z-]+ (rate|p50_ms)=' | while read -r kind figures; do
             [ "$kind" != your-turn ] || { echo >&3 && continue; }
-            echo "$figures rss_mib=$(rss_mib "$4")" >> "$work/$1-rocketmq-$kind.txt"
-            echo "$1 $kind $figures" >&2
+            if [ "$kind" = warm-up ] || [ "$kind" = check ]; then echo "$1, $kind: $figures" >&2; else sample "$1" "$kind" "$figures"; fi
         done
 }
 
-rocketmq() {
-    local kind side key figure loading
+rocketmq() { # [retries]
+    local loading with_retries=false
+    [ "${1:-}" != retries ] || with_retries=true
     bash bench/peers/rocketmq.sh fetch "$rocketmq_libs"
-    rm -f "$work"/*-rocketmq-*.txt "$work"/*.turns
+    rm -f "$work"/*.turns
     mkfifo "$work"/{mortise,rocketmq}.turns
     start_mortise $broker_cpu
     bash bench/peers/rocketmq.sh start "$rocketmq_libs" "$work/rocketmq" $peer_name_port $peer_broker_port $broker_cpu
@@ -30,23 +29,13 @@ rocketmq() {
     loading=$!
     {
         echo >&3
-        load rocketmq $peer_name_port $peer_broker_port "$(cat "$work/rocketmq/pid")"
+        load peer $peer_name_port $peer_broker_port "$(cat "$work/rocketmq/pid")"
     } 3> "$work/mortise.turns" < "$work/rocketmq.turns"
     wait $loading
-    stop_pid "$pid"
+    heading RocketMQ "Beside Apache RocketMQ ${ROCKETMQ_VERSION:-5.5.0} with \`${ROCKETMQ_FLUSH:-ASYNC_FLUSH}\`, whose name server is not counted. Mortise forces every message to disk before it answers. RocketMQ's remoting client sends messages of 1 KB to 8 queues from 16 threads, each of which waits for the answer. A run of sends or transactions lasts $seconds s, and a run of the push consumer reads all that was sent."
+    compare RocketMQ 'rate:messages/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
+    memory_after_load RocketMQ "$(< "$work/rocketmq/pid")"
+    kill_pid "$pid"
     bash bench/peers/rocketmq.sh stop "$work/rocketmq"
-    rm -rf "$work/rocketmq"
-
-    echo "RocketMQ's Java client, 1 KB, 8 queues, median of $runs; Mortise: durability DISK; RocketMQ ${ROCKETMQ_VERSION:-5.5.0}: ${ROCKETMQ_FLUSH:-ASYNC_FLUSH}, its name server not counted; retries: ms after they were due"
-    printf '%-14s %-9s %10s %10s %10s %10s %15s %8s\n' load broker messages/s p50_ms p99_ms CPU_us "messages/s core" RSS_MiB
-    for kind in sends push transactions retries-pull retries-pop; do
-        for side in mortise rocketmq; do
-            key=$work/$side-rocketmq-$kind.txt
-            printf '%-14s %-9s' $kind $side
-            for figure in rate p50_ms p99_ms cpu_us; do printf ' %10s' "$(of "$key" $figure)"; done
-            printf ' %15s %8s\n' "$(of "$key" per_core)" "$(of "$key" rss_mib)"
-        done
-        [[ $kind = retries-* ]] || printf '%-14s %-9s %10s %48s\n' "" ratio "$(compared $kind rate)" "$(compared $kind per_core)"
-    done
+    rm -rf "$work/rocketmq" "$dir"
 }
-compared() { ratio "$(of "$work/mortise-rocketmq-$1.txt" "$2")" "$(of "$work/rocketmq-rocketmq-$1.txt" "$2")"; }

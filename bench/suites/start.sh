@@ -8,11 +8,11 @@ settle=${SETTLE:-60} part_settle=${PART_SETTLE:-1}
 # In the order in which they are added; the kernel's own logs need the first.
 plugins=(storage-segment storage-memory auth-builtin connector-jdbc admin-http protocol-mqtt protocol-kafka)
 
+expect_message() { [ "$1" = here ] || fail "The client read '$1' instead of 'here'"; }
+
 publish_and_read() {
-    local read
     mosquitto_pub -h 127.0.0.1 -p $mqtt_port -t start/now -q 1 -m here
-    read=$(kcat -b localhost:$kafka_port -G bench-start -X auto.offset.reset=earliest -c 1 -q start 2> /dev/null)
-    [ "$read" = here ] || { echo "read '$read' instead of 'here'" >&2; exit 1; }
+    expect_message "$(kcat -b localhost:$kafka_port -G bench-start -X auto.offset.reset=earliest -c 1 -q start 2> /dev/null)"
 }
 
 # One start of bench.StartStep with the flags and the cache of the broker.
@@ -131,11 +131,10 @@ start_bench() {
 }
 
 amqp_message() { # PORT
-    local url=amqp://127.0.0.1:$1 read
+    local url=amqp://127.0.0.1:$1
     amqp-declare-queue -u "$url" -q start-queue > /dev/null
     amqp-publish -u "$url" -r start-queue -b here
-    read=$(amqp-consume -u "$url" -q start-queue -c 1 cat)
-    [ "$read" = here ] || { echo "read '$read' instead of 'here'" >&2; exit 1; }
+    expect_message "$(amqp-consume -u "$url" -q start-queue -c 1 cat)"
 }
 
 first_messages() { # -> amqp_ms=... all_ms=... rss=...
@@ -163,7 +162,7 @@ rabbitmq_starts() {
     rm -rf "$work/rabbitmq"
     for kind in first later; do
         rm -f "$work/rabbitmq/pid"
-        broker_cpu="" start_rabbitmq
+        start_rabbitmq
         beam=$(cat "$work/rabbitmq/pid")
         amqp_message "$peer_port"
         echo "amqp_ms=$(cpu_ms "$beam") rss=$(rss_mib "$beam")" > "$work/starts-rabbitmq-$kind.txt"
@@ -182,7 +181,7 @@ starts_row() { # TITLE KIND KEY
 first_starts() { # HOME OF THE EARLIER VERSION
     # shellcheck disable=SC1091 # PerfTest and the peer
     source "$root/bench/suites/amqp.sh"
-    local earlier=$1 this=$work/package i side kind loader_cpu=0-$(($(nproc) - 1))
+    local earlier=$1 this=$work/package i side kind seconds=${SECONDS_EACH:-10}
     bash bench/peers/rabbitmq.sh fetch "$perf_libs"
     rm -rf "$this" "$work"/starts-*.txt
     mkdir -p "$this"

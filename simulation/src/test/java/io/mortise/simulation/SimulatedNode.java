@@ -14,6 +14,7 @@ import io.mortise.spi.testing.SimulatedFileLayer.Trouble;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -130,6 +131,13 @@ final class SimulatedNode {
 
     /** The sources of this node's copies. */
     private final class OtherNodes implements ReplicaCopy.Sources {
+        /** The number of responses that one step of a copy may receive before it is delayed. */
+        private static final int BURST = 4;
+
+        private final ArrayDeque<Integer> burst = new ArrayDeque<>();
+        private long firstCallNanos = -1;
+        private long pacedBytes;
+
         @Override
         public List<Integer> candidates() {
             List<Integer> ids = new ArrayList<>();
@@ -157,7 +165,25 @@ final class SimulatedNode {
             if (source == null) {
                 throw new RefusedException(Reason.BUSY, "it is unreachable");
             }
-            return setup.defect().changeCopyResponse(source.replicator.serveCopy(request));
+            byte[] response = source.replicator.serveCopy(request);
+            checkRate(response.length);
+            return setup.defect().changeCopyResponse(response);
+        }
+
+        private void checkRate(int responseBytes) {
+            firstCallNanos = firstCallNanos < 0 ? clock.nanoTime() : firstCallNanos;
+            burst.add(responseBytes);
+            pacedBytes += burst.size() > BURST ? burst.remove() : 0;
+            double seconds = (clock.nanoTime() - firstCallNanos) / 1e9;
+            if (pacedBytes > seconds * setup.options().copyBytesPerSecond() + 1) {
+                throw new Violation(
+                        SimulatedNode.this
+                                + " has copied "
+                                + pacedBytes
+                                + " B in "
+                                + seconds
+                                + " s");
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.spi.admin.Administration.Alarm;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -27,13 +28,17 @@ final class ClusterViewTest {
     private PeerStatus third = reachable(2, "equal");
 
     private static NodeReport report(String role, String defaults) {
+        return report(role, defaults, null);
+    }
+
+    private static NodeReport report(String role, String defaults, @Nullable String damage) {
         return new NodeReport(
                 "1.0",
                 role,
                 1,
                 0,
                 null,
-                null,
+                damage,
                 null,
                 null,
                 Set.of(),
@@ -86,6 +91,16 @@ final class ClusterViewTest {
         assertThat(statusAt(0, 5, 5).members())
                 .extracting(NodeStatus::role)
                 .containsExactly("active", "passive", "opening");
+    }
+
+    @Test
+    void damageOnAMemberIsAWarning() {
+        third = new PeerStatus(2, true, report("passive", "equal", "topic 'orders'"), 0, null);
+
+        assertThat(statusAt(0, 5, 5).warnings())
+                .containsExactly(
+                        "node 2 leaves clients to the other nodes, because it has damage in topic"
+                                + " 'orders'");
     }
 
     @Test

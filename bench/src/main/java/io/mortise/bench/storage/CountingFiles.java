@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -150,6 +151,17 @@ final class CountingFiles implements FileLayer {
                 writtenBytes.add(source.remaining());
             }
             file.write(sources, position);
+        }
+
+        @Override
+        public boolean appendDirect(ByteBuffer[] sources, long position) throws IOException {
+            long bytes = Arrays.stream(sources).mapToLong(ByteBuffer::remaining).sum();
+            if (!file.appendDirect(sources, position)) {
+                return false;
+            }
+            writes.increment();
+            writtenBytes.add(bytes);
+            return true;
         }
 
         @Override

@@ -39,6 +39,22 @@ public interface StorageFile extends AutoCloseable {
     void write(ByteBuffer[] sources, long position) throws IOException;
 
     /**
+     * Writes all remaining bytes of {@code sources} consecutively with direct I/O, which bypasses
+     * the operating system's cache. That saves CPU time for large writes, but the call waits for
+     * the device, and so does the first read of the bytes. They are durable only after {@link
+     * #force}.
+     *
+     * <p>Direct I/O writes whole blocks of 4 096 bytes. The rest of the last block is filled with
+     * zeros, which may extend the file, so the file must hold no data from {@code position} on. No
+     * other thread may write to these blocks or change the file's size during the call.
+     *
+     * @return false if direct I/O is not available, in which case nothing was written
+     */
+    default boolean appendDirect(ByteBuffer[] sources, long position) throws IOException {
+        return false;
+    }
+
+    /**
      * Makes all bytes written so far durable, as well as the file size (fdatasync). After a
      * failure, the state of the data that was not yet durable is unknown. Never retry the call;
      * reopen the file and check its content instead.

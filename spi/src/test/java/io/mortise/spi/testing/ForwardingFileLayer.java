@@ -71,7 +71,10 @@ public class ForwardingFileLayer implements FileLayer {
         return files.lock(path);
     }
 
-    /** A file that forwards all calls to a delegate. */
+    /**
+     * A file that forwards all calls to a delegate. It refuses direct I/O, so that a subclass that
+     * overrides {@code write} sees every write.
+     */
     public static class File implements StorageFile {
         private final StorageFile file;
 

@@ -12,9 +12,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.NonWritableChannelException;
+import java.util.Arrays;
 
 /** An open file of a {@link VolatileFileLayer}. It is unusable after a crash or a kill. */
 final class VolatileHandle implements StorageFile {
+    private static final int DIRECT_BLOCK = 4096;
+
     private final VolatileFileLayer layer;
     private final VolatileFile file;
     private final String path;
@@ -73,6 +76,18 @@ final class VolatileHandle implements StorageFile {
                 at += length;
             }
         }
+    }
+
+    @Override
+    public boolean appendDirect(ByteBuffer[] sources, long position) throws IOException {
+        long end = position;
+        for (ByteBuffer source : sources) {
+            end += source.remaining();
+        }
+        ByteBuffer[] padded = Arrays.copyOf(sources, sources.length + 1);
+        padded[sources.length] = ByteBuffer.allocate(Math.floorMod(-end, DIRECT_BLOCK));
+        write(padded, position);
+        return true;
     }
 
     @Override

@@ -60,7 +60,7 @@ final class AdminClient {
         return count;
     }
 
-    /** Returns the value of a metric without labels. */
+    /** Returns the value of a metric, whose name includes its labels, if any. */
     double metric(String name) {
         return send("GET", "/metrics", "")
                 .lines()

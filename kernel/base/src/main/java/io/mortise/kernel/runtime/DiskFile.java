@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.NonWritableChannelException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,11 +25,18 @@ final class DiskFile implements StorageFile {
     /** Serializes gathering writes. Java has no positional form, so they share the position. */
     private final ReentrantLock gathering = new ReentrantLock();
 
+    /** The identity of a writable file, which a rename does not change. */
+    private final @Nullable Object fileKey;
+
+    /** Opened by the first direct append, and closed when the file is truncated. */
+    private volatile DirectIo.@Nullable Appender appender;
+
     DiskFile(String path, FileChannel channel, DiskFileLayer layer, boolean writable) {
         this.path = path;
         this.channel = channel;
         this.layer = layer;
         this.writable = writable;
+        this.fileKey = writable ? DirectIo.fileKey(layer.root().resolve(path)) : null;
     }
 
     @Override
@@ -57,6 +65,7 @@ final class DiskFile implements StorageFile {
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
         requireWritable();
+        writingUpTo(position + source.remaining());
         long at = position;
         try {
             while (source.hasRemaining()) {
@@ -70,6 +79,7 @@ final class DiskFile implements StorageFile {
     @Override
     public void write(ByteBuffer[] sources, long position) throws IOException {
         requireWritable();
+        writingUpTo(position + remaining(sources));
         gathering.lock();
         try {
             channel.position(position);
@@ -81,6 +91,44 @@ final class DiskFile implements StorageFile {
             throw explained(failure, position, remaining(sources));
         } finally {
             gathering.unlock();
+        }
+    }
+
+    @Override
+    public boolean appendDirect(ByteBuffer[] sources, long position) throws IOException {
+        requireWritable();
+        if (!channel.isOpen()) {
+            throw new ClosedChannelException();
+        }
+        DirectIo.Appender direct = appender;
+        if (direct == null) {
+            direct = layer.directIo().open(layer.root().resolve(path), fileKey, channel);
+            if (direct == null) {
+                return false;
+            }
+            appender = direct;
+        }
+        long bytes = remaining(sources);
+        try {
+            direct.append(sources, position);
+        } catch (IOException failure) {
+            throw explained(failure, position, bytes);
+        }
+        return true;
+    }
+
+    private void writingUpTo(long end) {
+        DirectIo.Appender direct = appender;
+        if (direct != null) {
+            direct.writingUpTo(end);
+        }
+    }
+
+    private void closeAppender() throws IOException {
+        DirectIo.Appender direct = appender;
+        appender = null;
+        if (direct != null) {
+            direct.close();
         }
     }
 
@@ -114,6 +162,7 @@ final class DiskFile implements StorageFile {
     @Override
     public void truncate(long size) throws IOException {
         requireWritable();
+        closeAppender();
         long present = channel.size();
         if (size < present) {
             channel.truncate(size);
@@ -139,7 +188,9 @@ final class DiskFile implements StorageFile {
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        try (channel) {
+            closeAppender();
+        }
     }
 
     private void requireWritable() {

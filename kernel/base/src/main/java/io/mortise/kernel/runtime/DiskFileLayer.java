@@ -38,6 +38,7 @@ public final class DiskFileLayer implements FileLayer {
 
     private final Path root;
     private final FileAttribute<?>[] attributes;
+    private final DirectIo directIo;
 
     /** Creates a layer over {@code root}. The directory is created durably if it is missing. */
     public DiskFileLayer(Path root) throws IOException {
@@ -48,6 +49,7 @@ public final class DiskFileLayer implements FileLayer {
     private DiskFileLayer(Path root, FileAttribute<?>[] attributes) {
         this.root = root;
         this.attributes = attributes;
+        this.directIo = new DirectIo(root);
     }
 
     /**
@@ -89,6 +91,10 @@ public final class DiskFileLayer implements FileLayer {
     /** The directory that all paths are relative to. */
     public Path root() {
         return root;
+    }
+
+    DirectIo directIo() {
+        return directIo;
     }
 
     /**

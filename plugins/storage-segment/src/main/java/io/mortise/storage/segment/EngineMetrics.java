@@ -11,6 +11,7 @@ record EngineMetrics(
         Metrics.Counter appendedBytes,
         Metrics.Counter commitBytes,
         Metrics.Counter ownBytes,
+        Metrics.Counter directBytes,
         Metrics.Counter copiedBytes,
         Metrics.Counter forces,
         Metrics.Counter corrupt,
@@ -25,7 +26,10 @@ record EngineMetrics(
                         "Bytes written to the commit log"),
                 metrics.counter(
                         "mortise_storage_segment_own_bytes_total",
-                        "Bytes written directly to extent files, bypassing the commit log"),
+                        "Bytes written to extent files, bypassing the commit log"),
+                metrics.counter(
+                        "mortise_storage_segment_direct_bytes_total",
+                        "Bytes written to extent files with direct I/O"),
                 metrics.counter(
                         "mortise_storage_segment_copied_bytes_total",
                         "Bytes copied from the commit log to extent files and packs"),

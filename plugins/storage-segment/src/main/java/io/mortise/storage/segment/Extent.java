@@ -56,7 +56,7 @@ final class Extent {
     /** The batch boundaries from the marks that recovery found, in no particular order. */
     int[] marked = NOT_MARKED;
 
-    /** Prevents preallocation and the copier from writing to the file at the same time. */
+    /** Prevents preallocation, the copier and direct appends from writing at the same time. */
     final ReentrantLock fileLock = new ReentrantLock();
 
     /**
@@ -97,6 +97,12 @@ final class Extent {
 
     /** The end of the bytes that are durable, either in the file or in the commit log. */
     int settledEnd;
+
+    /** The number of bytes that were written with direct I/O, and so are not cached. */
+    int directBytes;
+
+    /** Null unless the log allowed direct I/O at the extent's first append. */
+    private @Nullable AppendedCrcs appendedCrcs;
 
     private @Nullable SharedFile file;
     private volatile long allocated;
@@ -175,13 +181,31 @@ final class Extent {
         int first = batches.position();
         int limit = batches.limit();
         for (int at = first; at < limit; at += BatchHeader.sizeInBytes(batches, at)) {
-            entries.batch(BatchHeader.baseOffset(batches, at), size + at - first);
+            int position = size + at - first;
+            if (appendedCrcs != null) {
+                ByteBuffer batch = batches.slice(at, BatchHeader.sizeInBytes(batches, at));
+                appendedCrcs.add(batch, position, entries.begins(position));
+            }
+            entries.batch(BatchHeader.baseOffset(batches, at), position);
             maxTimestampMillis =
                     Math.max(maxTimestampMillis, BatchHeader.maxTimestamp(batches, at));
         }
         noteEpochs(batches, size);
         size += limit - first;
         endOffset = end;
+    }
+
+    /** Computes block CRCs from the next append on. The extent must be empty. */
+    void expectDirectWrites() {
+        appendedCrcs = new AppendedCrcs();
+    }
+
+    /**
+     * Returns the unsalted CRCs of all blocks if they are known and most of the file is not cached.
+     * Otherwise returns null.
+     */
+    int @Nullable [] crcsOfUncachedBlocks() {
+        return appendedCrcs == null || directBytes <= size / 2 ? null : appendedCrcs.of(size);
     }
 
     /** Records the leader epochs of batches that are about to be stored at {@code position}. */
@@ -292,6 +316,7 @@ final class Extent {
         blockCrcs = crcs;
         verified = passed;
         coarseEnd = 0;
+        appendedCrcs = null;
     }
 
     /**
@@ -371,6 +396,25 @@ final class Extent {
         try {
             long step = Math.min(Math.max(allocated, FIRST_ALLOCATION), STEP);
             grow(raw, Math.max(needed, Math.min(allocated + step, greatest(extentBytes))));
+        } finally {
+            fileLock.unlock();
+        }
+    }
+
+    /**
+     * Writes the extent's last bytes with direct I/O. Called without the log's lock.
+     *
+     * @return false if direct I/O is not available, in which case nothing was written
+     */
+    boolean appendDirect(StorageFile raw, ByteBuffer[] payloads, int position, int to)
+            throws IOException {
+        fileLock.lock();
+        try {
+            if (!raw.appendDirect(payloads, (long) ExtentFile.DATA + position)) {
+                return false;
+            }
+            allocated = Math.max(allocated, (long) ExtentFile.DATA + to);
+            return true;
         } finally {
             fileLock.unlock();
         }

@@ -134,17 +134,24 @@ final class IndexBuilder {
 
     /**
      * Seals an extent that no longer receives appends. Damaged blocks stay in place and get a CRC
-     * that they do not match. Called under the log's copy lock.
+     * that they do not match. An extent that was written with direct I/O is not read back; its
+     * blocks are verified when they are first read. Called under the log's copy lock.
      */
     static void sealGrown(SegmentLog log, Extent extent, SharedFile file) throws IOException {
         SparseIndex known;
+        int[] crcs;
         log.lock.lock();
         try {
             known = extent.requireIndex();
+            crcs = extent.crcsOfUncachedBlocks();
         } finally {
             log.lock.unlock();
         }
-        seal(log, extent, file, known, NONE, false);
+        if (crcs == null) {
+            seal(log, extent, file, known, NONE, false);
+        } else {
+            writeSeal(log, extent, file, known, crcs, NONE, new BitSet());
+        }
     }
 
     /**
@@ -210,13 +217,30 @@ final class IndexBuilder {
             // Damage has changed the block boundaries.
             crcs = readAgain(walk, index, extent.size);
         }
+        var passed = new BitSet(index.count);
+        passed.set(0, index.count);
+        passed.andNot(damaged);
+        writeSeal(log, extent, file, index, crcs, damaged, passed);
+    }
+
+    /**
+     * Writes the index and the trailer, and makes them the extent's.
+     *
+     * @param crcs the unsalted CRCs of the blocks, which this method changes
+     */
+    private static void writeSeal(
+            SegmentLog log,
+            Extent extent,
+            SharedFile file,
+            SparseIndex index,
+            int[] crcs,
+            BitSet damaged,
+            BitSet passed)
+            throws IOException {
         for (int i = 0; i < index.count; i++) {
             crcs[i] = ExtentFile.salted(crcs[i], extent.name, index.positions[i]);
             crcs[i] = damaged.get(i) ? ~crcs[i] : crcs[i];
         }
-        var passed = new BitSet(index.count);
-        passed.set(0, index.count);
-        passed.andNot(damaged);
         var seal = new Seal(extent.endOffset, extent.size, extent.maxTimestampMillis, index.count);
         ExtentFile.seal(file.file(), extent.name, seal, index.offsets, index.positions, crcs);
         log.lock.lock();

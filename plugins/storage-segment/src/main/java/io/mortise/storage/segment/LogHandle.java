@@ -38,12 +38,18 @@ final class LogHandle implements LogStorage, ImmediateReads {
     @Override
     public LogSlice read(long offset, long limit, int maxBytes) throws IOException {
         requireOpen();
-        return engine.reader().read(log, offset, limit, maxBytes);
+        return counted(engine.reader().read(log, offset, limit, maxBytes));
     }
 
     @Override
     public @Nullable LogSlice readIfReady(long offset, long limit, int maxBytes) {
-        return closed ? null : ReadyBlocks.read(log, offset, limit, maxBytes);
+        LogSlice slice = closed ? null : ReadyBlocks.read(log, offset, limit, maxBytes);
+        return slice == null ? null : counted(slice);
+    }
+
+    private LogSlice counted(LogSlice slice) {
+        log.streaming.read(slice.sizeInBytes());
+        return slice;
     }
 
     @Override

@@ -11,6 +11,9 @@ import io.mortise.storage.segment.file.Frame;
 import io.mortise.storage.segment.file.Mark;
 import io.mortise.storage.segment.file.SharedFile;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,6 +27,8 @@ import java.util.function.Consumer;
  * other change to a log also takes it, and so happens between writes.
  */
 final class Round {
+    private static final Logger LOG = LoggerFactory.getLogger(Round.class);
+
     final ReentrantLock lock;
 
     private final FileLayer files;
@@ -38,6 +43,9 @@ final class Round {
      * the round lock.
      */
     private long ownBytes;
+
+    /** True once a file has refused direct I/O. Guarded by the round lock. */
+    private boolean directRefused;
 
     /**
      * The logs that have appended since their last flush or force, whichever their durability
@@ -148,8 +156,12 @@ final class Round {
             return;
         }
         log.roundBase = log.endOffset();
+        log.allowsDirect = !directRefused && settings.directWrites().contains(log.durability);
+        log.roundDirect =
+                log.allowsDirect
+                        && log.streaming.nextRound(log.roundBytes, settings.ownRoundBytes());
         log.roundBytes = 0;
-        log.roundOwn = false;
+        log.roundOwn = log.roundDirect;
         log.inRound = true;
         logs.add(log);
     }
@@ -358,9 +370,11 @@ final class Round {
             SegmentLog log, Extent extent, long base, ByteBuffer[] payloads, int position, int to)
             throws IOException {
         SharedFile shared;
+        boolean direct;
         log.lock.lock();
         try {
             shared = extent.open(files);
+            direct = log.roundDirect && position >= extent.touchedEnd;
             extent.touchedEnd = Math.max(extent.touchedEnd, to);
             if (log.durability == Durability.DISK) {
                 // A round is durable before the next one begins.
@@ -372,12 +386,6 @@ final class Round {
             log.lock.unlock();
         }
         StorageFile file = shared.file();
-        if (log.durability == Durability.DISK) {
-            extent.allocate(file, to, log.extentBytes);
-            if (extent.needsPreallocation(log.extentBytes)) {
-                cramped.accept(log);
-            }
-        }
         metrics.ownBytes().add(to - position);
         ownBytes += to - position;
         if (extent.spanBreaksAt(position)) {
@@ -390,6 +398,54 @@ final class Round {
             }
         } finally {
             log.lock.unlock();
+        }
+        if (!direct || !writeDirect(log, extent, file, payloads, position, to)) {
+            writeCached(log, extent, file, payloads, position, to);
+        }
+    }
+
+    /** Returns false if the file refuses direct I/O. */
+    private boolean writeDirect(
+            SegmentLog log,
+            Extent extent,
+            StorageFile file,
+            ByteBuffer[] payloads,
+            int position,
+            int to)
+            throws IOException {
+        if (!extent.appendDirect(file, payloads, position, to)) {
+            if (!directRefused) {
+                LOG.info(
+                        "Direct I/O is not available for file '{}'; it needs ext4 or XFS. Large"
+                                + " writes use the page cache, which takes more CPU time",
+                        file.path());
+            }
+            directRefused = true;
+            return false;
+        }
+        metrics.directBytes().add(to - position);
+        log.lock.lock();
+        try {
+            extent.directBytes += to - position;
+        } finally {
+            log.lock.unlock();
+        }
+        return true;
+    }
+
+    private void writeCached(
+            SegmentLog log,
+            Extent extent,
+            StorageFile file,
+            ByteBuffer[] payloads,
+            int position,
+            int to)
+            throws IOException {
+        if (log.durability == Durability.DISK) {
+            extent.allocate(file, to, log.extentBytes);
+            if (extent.needsPreallocation(log.extentBytes)) {
+                cramped.accept(log);
+            }
         }
         if (payloads.length == 1) {
             file.write(payloads[0], (long) ExtentFile.DATA + position);

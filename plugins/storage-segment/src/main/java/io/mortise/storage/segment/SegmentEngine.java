@@ -560,7 +560,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         ahead.delete(gone);
     }
 
-    /** Closes the log's files that have not been used recently. */
+    /** Closes the log's files that have not been used recently, and forgets its earlier reads. */
     void rest(SegmentLog log) throws IOException {
         if (log.isIdle()) {
             // The writer uses files without retaining them.
@@ -572,6 +572,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
             }
         }
         log.rest();
+        log.streaming.endInterval();
     }
 
     /** Returns the commit file to copy out, or null if the commit log is within its limits. */

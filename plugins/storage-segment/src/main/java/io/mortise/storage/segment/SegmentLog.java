@@ -52,6 +52,8 @@ final class SegmentLog {
      */
     final ArrayDeque<Extent> replaced = new ArrayDeque<>();
 
+    final Streaming streaming = new Streaming();
+
     /** True if the log is part of the current round. Written under the round lock. */
     volatile boolean inRound;
 
@@ -63,6 +65,12 @@ final class SegmentLog {
 
     /** True if the current round writes this log's data to its extent files. */
     boolean roundOwn;
+
+    /** True if the settings allow direct I/O for this log. */
+    boolean allowsDirect;
+
+    /** True if the current round writes this log's data with direct I/O. */
+    boolean roundDirect;
 
     /**
      * The offset from which a running or failed truncation has invalidated frames. Readers stop
@@ -466,6 +474,9 @@ final class SegmentLog {
     /** Updates the log's state for appended batches, wherever their bytes are stored. */
     void appended(Extent extent, ByteBuffer batches, int epoch, long end) {
         roundBytes = (int) Math.min(Integer.MAX_VALUE, (long) roundBytes + batches.remaining());
+        if (extent.size == 0 && allowsDirect) {
+            extent.expectDirectWrites();
+        }
         extent.add(batches, end);
         endOffset = end;
         leaderEpoch = epoch;

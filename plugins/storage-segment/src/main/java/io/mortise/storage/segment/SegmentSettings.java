@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.storage.segment;
 
+import io.mortise.spi.Durability;
 import io.mortise.spi.plugin.PluginConfig;
+
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
 
 /** The plugin's settings, which are described in plugin.json. */
 record SegmentSettings(
@@ -12,7 +17,8 @@ record SegmentSettings(
         int ownFileBytes,
         long stagingBytes,
         long checkpointSeconds,
-        long reserveBytes) {
+        long reserveBytes,
+        Set<Durability> directWrites) {
     static SegmentSettings of(PluginConfig config) {
         return new SegmentSettings(
                 config.integer("commitFileBytes"),
@@ -21,6 +27,20 @@ record SegmentSettings(
                 Math.toIntExact(config.integer("ownFileBytes")),
                 config.integer("stagingBytes"),
                 config.integer("checkpointSeconds"),
-                config.optional("reserveBytes") == null ? 0 : config.integer("reserveBytes"));
+                config.optional("reserveBytes") == null ? 0 : config.integer("reserveBytes"),
+                directWrites(Objects.requireNonNullElse(config.optional("directWrites"), "disk")));
+    }
+
+    private static Set<Durability> directWrites(String value) {
+        return switch (value) {
+            case "disk" -> EnumSet.of(Durability.DISK);
+            case "all" -> EnumSet.allOf(Durability.class);
+            case "none" -> EnumSet.noneOf(Durability.class);
+            default ->
+                    throw new IllegalArgumentException(
+                            "setting 'directWrites' must be disk, all or none, not '"
+                                    + value
+                                    + "'");
+        };
     }
 }

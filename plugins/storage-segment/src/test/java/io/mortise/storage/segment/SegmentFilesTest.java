@@ -125,7 +125,7 @@ class SegmentFilesTest {
 
     @Test
     void largeRoundsFindTheirRoomWritten() throws IOException {
-        EngineHarness harness = EngineBench.shipped(files);
+        EngineHarness harness = EngineBench.shipped(files, "directWrites", "none");
         StorageEngine engine = harness.open();
         LogStorage log = open(engine, 1, Durability.DISK, 64 << 20);
         int grown = 0;

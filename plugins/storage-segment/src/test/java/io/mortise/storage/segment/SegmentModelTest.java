@@ -14,6 +14,9 @@ import io.mortise.spi.testing.VolatileFileLayer;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Random work, failures and power losses beside a model; a failure names its seed. */
 class SegmentModelTest {
@@ -41,6 +44,39 @@ class SegmentModelTest {
                     .faulty()
                     .run(STEPS);
         }
+    }
+
+    @Test
+    void directWritesSurviveCrashesAndAFailingDisk() throws IOException {
+        var settings = new HashMap<>(EngineBench.SMALL);
+        settings.put("ownRoundBytes", "400");
+        var directWrites = new AtomicInteger();
+        for (int seed = 0; seed < SEEDS; seed++) {
+            settings.put("directWrites", seed % 4 == 0 ? "all" : "disk");
+            var files = new VolatileFileLayer(seed);
+            EngineHarness harness =
+                    new EngineHarness(new SegmentStorageProvider(), settings, seed, files)
+                            .through(layer -> countingDirectWrites(layer, directWrites));
+            var model = new LogModel(harness, seed);
+            (seed % 3 == 0 ? model : model.faulty()).run(STEPS);
+        }
+        assertThat(directWrites).hasValueGreaterThan(10 * SEEDS);
+    }
+
+    private static FileLayer countingDirectWrites(FileLayer files, AtomicInteger count) {
+        return new ForwardingFileLayer(files) {
+            @Override
+            protected StorageFile around(StorageFile file) {
+                return new File(file) {
+                    @Override
+                    public boolean appendDirect(ByteBuffer[] sources, long position)
+                            throws IOException {
+                        count.incrementAndGet();
+                        return file.appendDirect(sources, position);
+                    }
+                };
+            }
+        };
     }
 
     /** A force failed, the process died, and the checkpoint of the next one knew the file. */

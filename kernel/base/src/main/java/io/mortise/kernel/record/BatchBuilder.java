@@ -22,6 +22,11 @@ public final class BatchBuilder {
     private static final int MAX_INT_VARINT = 5;
     private static final byte[] NO_KEY = {};
 
+    private static final int MAX_SHORT_KEY = 64;
+
+    /** Collects a record's fields up to the value, because each write to a buffer is checked. */
+    private final byte[] head = new byte[maxRecordBytes(MAX_SHORT_KEY, 0, 0)];
+
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
     private int start;
     private int count;
@@ -104,15 +109,19 @@ public final class BatchBuilder {
                         + Varint.sizeOfInt(allHeaders)
                         + (rankInHeader ? OrderStamp.RANK_HEADER.length + Short.BYTES : 0)
                         + headers.readableBytes();
-        Varint.writeInt(out, body);
-        out.writeByte(OrderStamp.pack(rank));
-        Varint.writeLong(out, timestampDelta);
-        Varint.writeInt(out, count);
-        Varint.writeInt(out, keyLength);
-        if (keyLength > 0) {
-            out.writeBytes(key, keyFrom, keyLength);
+        int at = Varint.put(head, 0, body);
+        head[at++] = (byte) OrderStamp.pack(rank);
+        at = Varint.put(head, at, timestampDelta);
+        at = Varint.put(head, at, count);
+        at = Varint.put(head, at, keyLength);
+        if (keyLength > MAX_SHORT_KEY) {
+            out.writeBytes(head, 0, at).writeBytes(key, keyFrom, keyLength);
+            at = 0;
+        } else if (keyLength > 0) {
+            System.arraycopy(key, keyFrom, head, at, keyLength);
+            at += keyLength;
         }
-        Varint.writeInt(out, valueLength);
+        out.writeBytes(head, 0, Varint.put(head, at, valueLength));
         if (value != null) {
             out.writeBytes(value, value.readerIndex(), valueLength);
         }
@@ -120,7 +129,9 @@ public final class BatchBuilder {
         if (rankInHeader) {
             out.writeBytes(OrderStamp.RANK_HEADER).writeShort(rank);
         }
-        out.writeBytes(headers, headers.readerIndex(), headers.readableBytes());
+        if (headers.isReadable()) {
+            out.writeBytes(headers, headers.readerIndex(), headers.readableBytes());
+        }
         return count++;
     }
 

@@ -14,6 +14,17 @@ import io.netty.buffer.Unpooled;
  * <p>Reusable, but not thread-safe.
  */
 public final class RecordCursor {
+    private static final int WINDOW_BYTES = 512;
+
+    /**
+     * A copy of the buffer's bytes from {@link #windowFrom} to {@link #windowTo}. One copy for
+     * several records is cheaper than the buffer's checks for each byte.
+     */
+    private final byte[] window = new byte[WINDOW_BYTES];
+
+    private int windowFrom;
+    private int windowTo;
+
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
     private long baseOffset;
     private long baseTimestamp;
@@ -28,7 +39,7 @@ public final class RecordCursor {
 
     private int recordStart;
     private int recordEnd;
-    private int attributesIndex;
+    private byte attributes;
     private int offsetDelta;
     private int keyFieldIndex;
     private long timestamp;
@@ -51,6 +62,7 @@ public final class RecordCursor {
      */
     public void reset(ByteBuf batch, int index, ByteBuf records, int from, int to) {
         this.buffer = records;
+        this.windowTo = 0;
         this.baseOffset = BatchFormat.baseOffset(batch, index);
         this.logAppendTime =
                 (BatchFormat.attributes(batch, index) & BatchFormat.LOG_APPEND_TIME) != 0;
@@ -85,6 +97,7 @@ public final class RecordCursor {
      * @param recordsLeft the value of {@link #remaining} at that record, plus one
      */
     public void seek(int recordIndex, int recordsLeft) {
+        windowTo = 0;
         recordEnd = recordIndex;
         remaining = recordsLeft;
     }
@@ -119,7 +132,7 @@ public final class RecordCursor {
         if (position >= recordEnd) {
             return false;
         }
-        attributesIndex = position++;
+        attributes = nextByte();
         long timestampDelta = readLong(recordEnd);
         timestamp = logAppendTime ? baseTimestamp : baseTimestamp + timestampDelta;
         offsetDelta = readInt(recordEnd);
@@ -196,7 +209,7 @@ public final class RecordCursor {
     }
 
     byte attributes() {
-        return buffer.getByte(attributesIndex);
+        return attributes;
     }
 
     /** The index of the key length field, which follows the offset delta. */
@@ -207,6 +220,15 @@ public final class RecordCursor {
     /** The index of the current record's key. */
     public int keyIndex() {
         return keyIndex;
+    }
+
+    /** Copies the current record's key, which must not be null, into an array. */
+    public void copyKey(byte[] target, int index) {
+        if (keyIndex >= windowFrom && keyIndex + keyLength <= windowTo) {
+            System.arraycopy(window, keyIndex - windowFrom, target, index, keyLength);
+        } else {
+            buffer.getBytes(keyIndex, target, index, keyLength);
+        }
     }
 
     /** The length of the key in bytes, or -1 for a null key. */
@@ -259,10 +281,41 @@ public final class RecordCursor {
         return (raw >>> 1) ^ -(raw & 1);
     }
 
+    /** Reads a byte below {@link #limit}. The position only grows while a window is valid. */
+    private byte nextByte() {
+        if (position >= windowTo) {
+            moveWindow();
+        }
+        return window[position++ - windowFrom];
+    }
+
+    private void moveWindow() {
+        int length = Math.min(WINDOW_BYTES, limit - position);
+        buffer.getBytes(position, window, 0, length);
+        windowFrom = position;
+        windowTo = position + length;
+    }
+
     private long readUnsigned(int end, int maxBytes) {
+        if (position + 1 < Math.min(end, windowTo)) { // Most fields have one or two bytes.
+            int first = window[position - windowFrom];
+            if (first >= 0) {
+                position++;
+                return first;
+            }
+            int second = window[position + 1 - windowFrom];
+            if (second >= 0) {
+                position += 2;
+                return (first & 0x7F) | (second << 7);
+            }
+        }
+        return readAnyUnsigned(end, maxBytes);
+    }
+
+    private long readAnyUnsigned(int end, int maxBytes) {
         long value = 0;
         for (int shift = 0, read = 0; read < maxBytes && position < end; shift += 7, read++) {
-            byte next = buffer.getByte(position++);
+            byte next = nextByte();
             value |= (long) (next & 0x7F) << shift;
             if (next >= 0) {
                 return value;

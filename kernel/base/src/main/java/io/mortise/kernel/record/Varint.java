@@ -27,6 +27,18 @@ public final class Varint {
         out.writeByte(rest);
     }
 
+    /** Puts an int or a long into an array, and returns the index after it. */
+    static int put(byte[] out, int index, long value) {
+        int at = index;
+        long rest = (value << 1) ^ (value >> 63);
+        while ((rest & ~0x7FL) != 0) {
+            out[at++] = (byte) (rest | 0x80);
+            rest >>>= 7;
+        }
+        out[at] = (byte) rest;
+        return at + 1;
+    }
+
     /** Writes a long, using 1 to 10 bytes. */
     public static void writeLong(ByteBuf out, long value) {
         long rest = (value << 1) ^ (value >> 63);

@@ -5,8 +5,6 @@ package io.mortise.kernel.routing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.netty.buffer.ByteBuf;
-
 import java.util.Arrays;
 
 /**
@@ -18,6 +16,13 @@ public final class AddressBuffer {
 
     private byte[] bytes = new byte[256];
     private int length;
+
+    /** The source of a record's key. */
+    @FunctionalInterface
+    public interface Key {
+        /** Copies the whole key into an array. */
+        void copyTo(byte[] target, int index);
+    }
 
     /** Returns the backing array. A call to {@code set} may replace it, so do not retain it. */
     public byte[] bytes() {
@@ -65,12 +70,11 @@ public final class AddressBuffer {
      *
      * @param topic the encoded topic name
      * @param catchAll whether the topic is the tenant's catch-all topic
-     * @param keyIndex the absolute index of the key in {@code key}
      * @param keyLength the length of the key, or -1 for a null key
      * @return false if the key is not valid in an address; the address is then only the topic name,
      *     and the key becomes a property of the message
      */
-    public boolean set(byte[] topic, boolean catchAll, ByteBuf key, int keyIndex, int keyLength) {
+    public boolean set(byte[] topic, boolean catchAll, Key key, int keyLength) {
         int prefix = catchAll ? 0 : topic.length + 1;
         if (keyLength < 0) {
             set(topic);
@@ -82,7 +86,7 @@ public final class AddressBuffer {
             return false;
         }
         ensure(total);
-        key.getBytes(keyIndex, bytes, prefix, keyLength);
+        key.copyTo(bytes, prefix);
         if (!AddressText.legalPart(bytes, prefix, keyLength)) {
             set(topic);
             return false;

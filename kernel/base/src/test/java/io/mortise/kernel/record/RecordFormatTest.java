@@ -56,6 +56,22 @@ class RecordFormatTest {
         }
     }
 
+    @Test
+    void keysOfEveryLengthAreWrittenAndRead() {
+        var random = new Random(1);
+        List<SimpleRecord> records = new ArrayList<>();
+        for (int length = 0; length < 1_100; length++) {
+            byte[] key = new byte[length];
+            random.nextBytes(key);
+            records.add(
+                    new SimpleRecord(random.nextLong(Long.MAX_VALUE), key, new byte[length % 7]));
+        }
+        ByteBuf batch = build(records);
+
+        assertSame(records, kafkaBatch(batch), "Kafka's reader");
+        assertThat(read(batch)).isEqualTo(texts(records));
+    }
+
     @ParameterizedTest
     @EnumSource(CompressionType.class)
     void cursorReadsWhatKafkaWrites(CompressionType codec) {
@@ -216,12 +232,17 @@ class RecordFormatTest {
                 assertThat(headers.named(name)).isTrue();
                 assertThat(headers.named("other".getBytes(UTF_8))).isFalse();
             }
+            byte[] key = cursor.keyLength() < 0 ? null : new byte[cursor.keyLength()];
+            if (key != null) {
+                cursor.copyKey(key, 0);
+            }
             ByteBuf buffer = cursor.buffer();
+            assertThat(key).isEqualTo(bytes(buffer, cursor.keyIndex(), cursor.keyLength()));
             read.add(
                     text(
                             new SimpleRecord(
                                     cursor.timestampMillis(),
-                                    bytes(buffer, cursor.keyIndex(), cursor.keyLength()),
+                                    key,
                                     bytes(buffer, cursor.valueIndex(), cursor.valueLength()),
                                     copied.toArray(Header[]::new))));
         }

@@ -144,12 +144,12 @@ class AddressMappingTest {
 
     private boolean write(String topic, boolean catchAll, @Nullable String key) {
         byte[] name = topic.getBytes(UTF_8);
-        if (key == null) {
-            return address.set(name, catchAll, Unpooled.EMPTY_BUFFER, 0, -1);
-        }
-        byte[] bytes = ("xx" + key).getBytes(UTF_8);
-        int length = bytes.length - 2;
-        return address.set(name, catchAll, Unpooled.wrappedBuffer(bytes), 2, length);
+        byte[] bytes = key == null ? new byte[0] : key.getBytes(UTF_8);
+        return address.set(
+                name,
+                catchAll,
+                (target, index) -> System.arraycopy(bytes, 0, target, index, bytes.length),
+                key == null ? -1 : bytes.length);
     }
 
     private String text() {

@@ -20,7 +20,6 @@ import io.mortise.spi.connector.SinkConnector.RetainedClear;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
 import io.mortise.spi.record.HeaderNames;
-import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -114,8 +113,7 @@ final class SinkSelection {
         address.set(
                 record.origin().getBytes(UTF_8),
                 TopicNames.keyIsAddress(record.origin()),
-                Unpooled.wrappedBuffer(key),
-                0,
+                (target, index) -> System.arraycopy(key, 0, target, index, key.length),
                 key.length);
         if (address.isClientEvents() && record.origin().equals(TopicNames.CATCH_ALL)) {
             return record.origin(); // A producer that chooses its key must not imitate an event.

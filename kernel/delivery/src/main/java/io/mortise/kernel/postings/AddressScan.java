@@ -105,12 +105,7 @@ final class AddressScan {
     private void records(long from, long end, Visitor visitor) {
         while (cursor.next() && cursor.offset() < end) {
             if (cursor.offset() >= from) {
-                address.set(
-                        topicName,
-                        catchAll,
-                        cursor.buffer(),
-                        cursor.keyIndex(),
-                        cursor.keyLength());
+                address.set(topicName, catchAll, cursor::copyKey, cursor.keyLength());
                 visitor.add(cursor.offset(), address.bytes(), address.length());
             }
         }

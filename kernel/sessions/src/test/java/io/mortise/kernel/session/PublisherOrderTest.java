@@ -43,6 +43,25 @@ class PublisherOrderTest {
     }
 
     @Test
+    void aFirstQos0MessageIsEarlyButOvertakesNoAppendOfAnEarlierRun() {
+        world.loops.subList(1, world.loops.size()).clear();
+        world.topics.add("a", 1).partitions().getFirst().forceNanos = 1_000_000_000;
+        world.topics.add("b", 1).partitions().getFirst().forceNanos = 5_000_000_000L;
+        Client ofBoth = world.connected("s");
+        ofBoth.subscribe("#", 1);
+        Client publisher = world.connected("p");
+        publisher.publish("a", "durable", 1);
+        world.run(20);
+
+        publisher.publish("b", "early", 0);
+        world.run(20);
+        assertThat(ofBoth.payloads()).isEmpty();
+
+        world.run(1_500);
+        assertThat(ofBoth.payloads()).containsExactly("durable", "early");
+    }
+
+    @Test
     void aSlowPartitionDelaysOnlyItsOwnSubscribers() {
         world.loops.subList(1, world.loops.size()).clear();
         world.topics.add("slow", 1).partitions().getFirst().forceNanos = 1_000_000_000;

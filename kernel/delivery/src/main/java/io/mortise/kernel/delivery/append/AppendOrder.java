@@ -35,6 +35,7 @@ public final class AppendOrder {
     private final Map<TenantId, Set<NewPartitionListener>> listeners = new HashMap<>();
 
     private volatile long issued;
+    private volatile long issuedAfterQos0;
 
     public AppendOrder(Clock clock) {
         this.clock = clock;
@@ -46,6 +47,16 @@ public final class AppendOrder {
      */
     public long issued() {
         return issued;
+    }
+
+    /** Returns the value that {@link #issued} had after the last round with a QoS 0 message. */
+    public long issuedAfterQos0() {
+        return issuedAfterQos0;
+    }
+
+    /** Records that the last round has a QoS 0 message. Called before its batches are appended. */
+    synchronized void noteQos0() {
+        issuedAfterQos0 = issued;
     }
 
     /** Makes all later stamps higher than those of a round that another process has issued. */

@@ -27,6 +27,7 @@ public final class AppendRound {
     private final Runnable flushTask = this::flush;
     private long number;
     private int highestRank;
+    private boolean hasQos0;
 
     public AppendRound(LoopTurn turn, AppendOrder order) {
         this.turn = turn;
@@ -65,6 +66,11 @@ public final class AppendRound {
         tickets.add(ticket);
     }
 
+    /** Records that an open batch has a message that readers may get before it is durable. */
+    void addQos0() {
+        hasQos0 = true;
+    }
+
     void flush() {
         if (writers.isEmpty()) {
             return;
@@ -72,6 +78,10 @@ public final class AppendRound {
         number++;
         long stamp = order.stamp(tickets, highestRank);
         highestRank = 0;
+        if (hasQos0) {
+            hasQos0 = false;
+            order.noteQos0();
+        }
         for (int i = 0; i < writers.size(); i++) {
             writers.get(i).submitOpenBatch(stamp);
         }

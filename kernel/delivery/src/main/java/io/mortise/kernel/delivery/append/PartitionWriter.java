@@ -160,6 +160,9 @@ public final class PartitionWriter {
                 builder.append(
                         timestampMillis, key, keyFrom, keyLength, value, headers, headerCount);
         batch.add(delta, level, callback, sequenced);
+        if (level == AckLevel.SEQUENCED) {
+            round.addQos0();
+        }
         turn.countMessage();
     }
 

@@ -44,6 +44,7 @@ public final class Feed implements LogCursor.Reader, PartitionOrder.Reader {
     private final LogCursor cursor;
     private final TruncationDetector cuts;
     private final Registration advances;
+    private final Registration appends;
     private final PartitionOrder stamps;
     private final FeedRunner.Entry entry;
     private final Visible visible;
@@ -93,7 +94,11 @@ public final class Feed implements LogCursor.Reader, PartitionOrder.Reader {
         this.visible = new Visible();
         this.ahead = new Ahead();
         this.entry = owner.runner().new Entry(this);
-        this.advances = partition.onAdvance(owner.sees(), Runnable::run, _ -> advanced());
+        this.advances = partition.onAdvance(Visibility.COMMITTED, Runnable::run, _ -> advanced());
+        this.appends =
+                owner.sees() == Visibility.SEQUENCED
+                        ? partition.onAdvance(Visibility.SEQUENCED, Runnable::run, _ -> appended())
+                        : () -> {};
         stamps.addReader(this);
         requestRun();
     }
@@ -183,6 +188,7 @@ public final class Feed implements LogCursor.Reader, PartitionOrder.Reader {
         closed = true;
         cursor.close();
         advances.close();
+        appends.close();
         stamps.removeReader(this);
         closeLoaded();
         requestRun(); // Other feeds and readers may be waiting for this one.
@@ -202,6 +208,13 @@ public final class Feed implements LogCursor.Reader, PartitionOrder.Reader {
         if (listener != null) {
             onNextAdvance = null;
             listener.accept(key);
+        }
+    }
+
+    private void appended() {
+        reportAdvance();
+        if (owner.runner().mayOfferEarly()) {
+            requestRun();
         }
     }
 

@@ -34,6 +34,9 @@ public final class FeedRunner implements AppendOrder.NewPartitionListener {
     /** The highest stamp at which a subscriber was detached. */
     private long detachedStamp = OrderStamp.NONE;
 
+    /** The QoS 0 messages below this stamp are durable, and were offered. */
+    private volatile long qos0OfferedBelow;
+
     // Guarded by this.
     private final List<Entry> activated = new ArrayList<>();
     private final List<PartitionOrder> announced = new ArrayList<>(0);
@@ -90,6 +93,14 @@ public final class FeedRunner implements AppendOrder.NewPartitionListener {
         schedule();
     }
 
+    /**
+     * Returns true if a QoS 0 message may not be durable yet. Otherwise nothing can be offered
+     * early, and an append needs no run until it is durable. Thread-safe.
+     */
+    boolean mayOfferEarly() {
+        return order.issuedAfterQos0() > qos0OfferedBelow;
+    }
+
     /** Requests a run. Thread-safe. */
     void schedule() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
@@ -130,6 +141,7 @@ public final class FeedRunner implements AppendOrder.NewPartitionListener {
     }
 
     private void offerRecords() {
+        long afterQos0 = order.issuedAfterQos0();
         long issued = order.issued(); // Read first: feeds are activated before a stamp is issued.
         openAnnounced();
         collectActivated();
@@ -139,8 +151,11 @@ public final class FeedRunner implements AppendOrder.NewPartitionListener {
         visible.begin(issued);
         active.forEach(entry -> entry.feed.beginRun(budgetBytes));
         visible.run();
-        if (owner.sees() == Visibility.SEQUENCED) {
-            ahead.begin(issued);
+        if (!visible.isBlockedBefore(afterQos0)) {
+            qos0OfferedBelow = afterQos0;
+        }
+        ahead.begin(issued);
+        if (owner.sees() == Visibility.SEQUENCED && mayOfferEarly()) {
             active.forEach(entry -> entry.feed.beginAhead(budgetBytes));
             ahead.run();
         }

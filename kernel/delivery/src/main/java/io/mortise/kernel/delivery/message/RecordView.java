@@ -117,7 +117,7 @@ public final class RecordView implements StoredMessage {
         headerCount = cursor.headerCount();
         brokerBuilt = fromBroker;
         nowMillis = now;
-        keyInAddress = addressBuffer.set(topic, catchAll, buffer, keyIndex, keyLength);
+        keyInAddress = addressBuffer.set(topic, catchAll, cursor::copyKey, keyLength);
         loadOwnHeaders();
     }
 

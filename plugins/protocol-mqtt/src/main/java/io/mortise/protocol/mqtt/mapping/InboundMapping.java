@@ -34,7 +34,8 @@ public final class InboundMapping {
         Properties properties = packet.properties();
         return new Message(
                 address,
-                packet.frame().retainedSlice(packet.payloadIndex(), packet.payloadLength()),
+                // Cheaper than retainedSlice, whose result is pooled and has its own count.
+                packet.frame().slice(packet.payloadIndex(), packet.payloadLength()).retain(),
                 headers(properties),
                 (byte) packet.qos(),
                 packet.isRetain(),

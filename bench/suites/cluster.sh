@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Three nodes on loopback with mutual TLS between them, beside three nodes of Apache Kafka with flush.messages=1; sourced by bench/run.
-# Nothing is pinned. Sizes: bench/README.md.
+# PINNED has no effect. Sizes: bench/README.md.
 declare -A cluster_pids node_pids
 declare -A cluster_servers=([mortise]=127.0.0.1:18000,127.0.0.1:18100,127.0.0.1:18200 [kafka]=127.0.0.1:18400,127.0.0.1:18410,127.0.0.1:18420)
 declare -A port_offsets=([kafka]=0 [mqtt]=5 [admin]=10 [amqp]=15 [amqp-management]=20 [amqp-prometheus]=25 [rocketmq-grpc]=30 [rocketmq]=35)

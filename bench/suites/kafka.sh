@@ -1,8 +1,8 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Kafka's own perf tools, beside Apache Kafka. Both brokers stay up and take turns. A round produces with every setting, and then reads
-# what it has produced. Sourced by bench/run; sizes: bench/README.md.
+# Kafka's own perf tools, beside Apache Kafka. Both brokers stay up and take turns.
+# Sourced by bench/run; sizes: bench/README.md.
 peer_port=31883
 read -ra acks_values <<< "${ACKS:-all}"
 declare -A size_names=([100]="100 B" [1024]="1 KB") level_names=([OS]="not forced" [DISK]=forced)
@@ -45,13 +45,13 @@ produce() { # LEVEL SIZE ACKS: the rate and the latency omit the first third, in
     echo "$(sed -E 's/.* ([0-9]+)[.0-9]* records\/sec.* ([0-9.]+) ms 99th.*/rate=\1 p99_ms=\2/' <<< "$line") $(settled_cpu "$before" "$records")"
 }
 
-consume() { # SIZE: the group continues from its offsets, so it reads each record once, several seconds after it was written
-    local before line records=$(($(records_of "$1") * 2 * ${#acks_values[@]}))
+consume() { # LEVEL SIZE: the group continues from its offsets, so each run reads records that nobody has read before
+    local before line records=$(($(records_of "$2") - 1000)) topic=perf-$2-$1-${acks_values[0]}
     before=$(cpu_ms "$side_pid")
     # The columns are start, end, MB, MB/s, records, records/s, rebalance ms, fetch ms, fetch MB/s and fetch records/s.
-    line=$(kafka_tool ConsumerPerformance --bootstrap-server "$bootstrap" --include "perf-$1-.*" --num-records $records --group "bench-$1" --hide-header \
+    line=$(kafka_tool ConsumerPerformance --bootstrap-server "$bootstrap" --topic "$topic" --num-records $records --group "$topic" --hide-header \
         --timeout 60000 | awk -F', *' '/^[0-9]+-/ {printf "records=%d rate=%.0f", $5, $10}')
-    [ "$(value "$line" records)" = $records ] || fail "The consumer expected $records records: $line"
+    [ "$(value "$line" records)" -ge $records ] || fail "The consumer expected $records records: $line"
     echo "$line $(settled_cpu "$before" $records)"
 }
 
@@ -111,10 +111,14 @@ kafka() {
         while read -r level size acks; do
             kafka_turns "$round" "produce ${size_names[$size]}, acks=$acks, ${level_names[$level]}" produce "$level" "$size" "$acks"
         done < <(produce_settings)
-        for size in 100 1024; do kafka_turns "$round" "consume ${size_names[$size]}" consume $size; done
+    done
+    for round in $(seq "$runs"); do
+        while read -r level size; do
+            kafka_turns "$round" "consume ${size_names[$size]}, ${level_names[$level]}" consume "$level" "$size"
+        done < <(printf '%s\n' "OS 100" "OS 1024" "DISK 1024")
     done
     check_topics
-    heading Kafka "Beside $(kafka_version), with Kafka's ProducerPerformance (\`linger.ms=5\`, \`batch.size=131072\`) and ConsumerPerformance on 4 partitions. \"Not forced\" is Kafka's default beside the durability \`OS\`; \"forced\" is \`flush.messages=1\` beside \`DISK\`. A run produces $(records_of 100) records of 100 B or $(records_of 1024) of 1 KB. The consumer lags: it reads them after the producers have ended. The clients take most of the CPU, so the rates differ less than the brokers do."
+    heading Kafka "Beside $(kafka_version), with Kafka's ProducerPerformance (\`linger.ms=5\`, \`batch.size=131072\`) and ConsumerPerformance on 4 partitions. \"Not forced\" is Kafka's default beside the durability \`OS\`; \"forced\" is \`flush.messages=1\` beside \`DISK\`. A run has $(($(records_of 100) / 1000)) thousand records of 100 B or $(($(records_of 1024) / 1000)) thousand of 1 KB. The consumer lags: it is the first to read them, after all producers have ended. Mortise has written the forced records with direct I/O, so it reads those from the disk, and Kafka from the page cache. The clients take most of the CPU, so the rates differ less than the brokers do."
     compare Kafka 'rate:records/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     memory_after_load Kafka "$peer"
     kill_pid "$pid"

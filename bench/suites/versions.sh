@@ -8,12 +8,33 @@ pairs=${PAIRS:-7} warmup=${WARMUP:-12} seconds=${SECONDS_EACH:-8} rows=${ROWS:-1
 perf_libs=$root/bench/target/peers/perf-test
 source "$root/bench/suites/databases.sh"
 
-cpu_of_mqtt() { # PREFIX [OPTION]
-    create_topic "$1" 4 DISK
+flow_cpu() { # PREFIX [OPTION]
     value "$(loader io.mortise.bench.MqttFlow --port=$mqtt_port "--pid=$pid" "--prefix=$1" --qos=1 "--warmup=$warmup" "--seconds=$seconds" "${@:2}" | grep RESULT)" cpu_us
 }
 cpu_of_merge() { # PREFIX: each message of a publisher has another topic than the one before
-    cpu_of_mqtt "$1" --topics=8
+    create_topic "$1" 4 DISK
+    flow_cpu "$1" --topics=8
+}
+# Loads both versions at the same time, so that changes in the machine's speed affect both alike. Records one figure for each.
+mqtt_at_once() {
+    local side each loads=() warmup=${WARMUP:-30} seconds=${SECONDS_EACH:-12}
+    local -A numbers=([other]=1 [this]=2) brokers
+    for side in other this; do
+        home=${!side}
+        place "${numbers[$side]}"
+        start_mortise "$broker_cpu"
+        create_topic bench 4 DISK
+        brokers[$side]=$pid
+    done
+    for side in other this; do
+        place "${numbers[$side]}"
+        pid=${brokers[$side]} flow_cpu bench >> "$work/cpu-mqtt-$side.txt" &
+        loads+=("$!")
+    done
+    for each in "${loads[@]}"; do wait "$each"; done
+    for each in "${brokers[@]}"; do kill_pid "$each"; done
+    rm -rf "$work"/mortise[12]
+    place 1
 }
 produced() { # TOPIC RECORDS
     taskset -c $loader_cpu bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.ProducerPerformance --bootstrap-server "localhost:$kafka_port" \
@@ -88,6 +109,10 @@ versions() { # HOME OF THE OTHER VERSION [mqtt | merge | kafka | amqp | queues |
     for protocol in "$@"; do
         for i in $(seq "$pairs"); do
             ((i % 2)) && sides="other this" || sides="this other"
+            if [ "$protocol" = mqtt ]; then
+                mqtt_at_once
+                sides=""
+            fi
             for side in $sides; do
                 home=${!side}
                 [ "$protocol" = queues ] || start_mortise $broker_cpu

@@ -32,6 +32,7 @@ function median(values, count,    i, j, moved) {
 
 # Rounds to three significant digits, and groups the thousands.
 function rounded(number,    text, groups) {
+    if (number == 0) return 0
     if (number < 999.5) return sprintf(number < 0.9995 ? "%.3f" : number < 9.995 ? "%.2f" : number < 99.95 ? "%.1f" : "%.0f", number)
     for (text = sprintf("%.0f", sprintf("%.2e", number)); length(text) > 3; text = substr(text, 1, length(text) - 3)) {
         groups = " " substr(text, length(text) - 2) groups

@@ -124,7 +124,7 @@ cluster_throughput() {
             done
         done
     done
-    heading Cluster "Beside three nodes of $(kafka_version) with three replicas, \`min.insync.replicas=2\` and \`flush.messages=1\`, so that both sides force a record before they acknowledge it. **All nodes and the client share the machine's cores and disk**, on loopback with mutual TLS between the nodes, so the figures do not predict three machines. One Java producer (\`acks=all\`, idempotent) keeps a fixed number of records in flight to 4 partitions. CPU is the sum of the three nodes. A run lasts ${SECONDS_EACH:-4} s. Mortise's elections, including the first: $(elections)."
+    heading Cluster "Beside three nodes of $(kafka_version) with three replicas, \`min.insync.replicas=2\` and \`flush.messages=1\`, so that both sides force a record before they acknowledge it. **All nodes and the client share the machine's cores and disk**, on loopback with mutual TLS between the nodes, so the figures do not predict three machines. One Java producer (\`acks=all\`, idempotent) keeps a fixed number of records in flight to 4 partitions. Every node has a heap of 1 GB, and CPU is the sum of the three. A run lasts ${SECONDS_EACH:-4} s. Leaders that Mortise elected during the whole run, including the first: $(elections)."
     compare Kafka 'rate:records/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     stop_cluster mortise
     stop_cluster kafka

@@ -57,6 +57,6 @@ connectors() { # DATABASES...
     install_databases
     bash bench/peers/kafka.sh fetch "$kafka_libs"
     for each in "$@"; do pipeline "$each"; done
-    heading Connectors "JSON documents of 1 KB go into a database, through one task. Mortise takes them by MQTT at QoS 1 with the durability \`DISK\`, and writes them exactly once. The peer is $(kafka_version) without fsync and a standalone Kafka Connect worker, which writes at least once with MongoDB's sink or Debezium's JDBC sink. The latter needs a schema in each record. CPU and memory include the worker, but not the database. A run has $rows rows, after $warmup_rows for the warm-up."
+    heading Connectors "JSON documents of 1 KB go into a database, through one task. Mortise takes them by MQTT at QoS 1 with the durability \`DISK\`, and writes them exactly once. The peer is $(kafka_version) without fsync and a standalone Kafka Connect worker, which writes at least once with MongoDB's sink or Debezium's JDBC sink. The latter needs a schema in each record. CPU and memory include the worker, whose heap may grow to 2 GB, but not the database. A run has $rows rows, after $warmup_rows for the warm-up."
     compare "Kafka Connect" 'rate:rows/s:more|cpu_us:CPU, µs:less|rss_mib:resident, MiB:plain'
 }

@@ -50,6 +50,6 @@ first_message() {
         done
     done
     rm -rf "$work/peer" "$dir"
-    heading Start "From the command to the first message that a command-line client has sent and received, on an empty data directory. Mortise starts all three protocols in every row. Formatting Kafka's storage is not counted."
+    heading Start "From the command to the first message that a command-line client has sent and received, on an empty data directory. Mortise starts all its protocols in every row. CPU time has a resolution of 10 ms. Formatting Kafka's storage is not counted."
     compare peer 'ms:time, ms:less|cpu_ms:CPU, ms:plain|rss_mib:resident, MiB:plain'
 }

@@ -118,7 +118,7 @@ kafka() {
         done < <(printf '%s\n' "OS 100" "OS 1024" "DISK 1024")
     done
     check_topics
-    heading Kafka "Beside $(kafka_version), with Kafka's ProducerPerformance (\`linger.ms=5\`, \`batch.size=131072\`) and ConsumerPerformance on 4 partitions. \"Not forced\" is Kafka's default beside the durability \`OS\`; \"forced\" is \`flush.messages=1\` beside \`DISK\`. A run has $(records_of 100) records of 100 B or $(records_of 1024) of 1 KB. The consumer lags: it is the first to read them, after all producers have ended. Mortise has written the forced records with direct I/O, so it reads those from the disk, and Kafka from the page cache. The clients take most of the CPU, so the rates differ less than the brokers do."
+    heading Kafka "Beside $(kafka_version), with Kafka's ProducerPerformance (\`linger.ms=5\`, \`batch.size=131072\`) and ConsumerPerformance on 4 partitions. \"Not forced\" is Kafka's default beside the durability \`OS\`; \"forced\" is \`flush.messages=1\` beside \`DISK\`. A run has $(records_of 100) records of 100 B or $(records_of 1024) of 1 KB. The consumer lags: it is the first to read them, after all producers have ended. Mortise has written the forced records with direct I/O, so it reads those from the disk, and Kafka from the page cache. The producer's rate and p99 omit the first third of a run, in which the client warms up."
     compare Kafka 'rate:records/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     memory_after_load Kafka "$peer"
     kill_pid "$pid"

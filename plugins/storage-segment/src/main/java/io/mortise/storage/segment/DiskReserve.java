@@ -34,6 +34,11 @@ final class DiskReserve {
         return reserveBytes == 0 ? Long.MAX_VALUE : files.usableBytes() - reserveBytes;
     }
 
+    /** Makes the next call of {@link #require} read the free space. Writer thread. */
+    void checkAtNextAppend() {
+        credit = 0;
+    }
+
     /** Refuses an append that would leave less than a quarter of the reserve. Writer thread. */
     void require(SegmentLog log, int bytes) throws IOException {
         credit -= bytes;

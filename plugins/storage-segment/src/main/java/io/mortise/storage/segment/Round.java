@@ -156,10 +156,14 @@ final class Round {
             return;
         }
         log.roundBase = log.endOffset();
-        log.allowsDirect = !directRefused && settings.directWrites().contains(log.durability);
+        log.allowsDirect = !directRefused && settings.allowsDirect(log.durability);
         log.roundDirect =
                 log.allowsDirect
                         && log.streaming.nextRound(log.roundBytes, settings.ownRoundBytes());
+        if (log.roundDirect) {
+            // No space is preallocated, and a failed write would make the log unreadable.
+            reserve.checkAtNextAppend();
+        }
         log.roundBytes = 0;
         log.roundOwn = log.roundDirect;
         log.inRound = true;

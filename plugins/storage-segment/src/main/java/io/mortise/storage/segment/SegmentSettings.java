@@ -5,10 +5,6 @@ package io.mortise.storage.segment;
 import io.mortise.spi.Durability;
 import io.mortise.spi.plugin.PluginConfig;
 
-import java.util.EnumSet;
-import java.util.Objects;
-import java.util.Set;
-
 /** The plugin's settings, which are described in plugin.json. */
 record SegmentSettings(
         long commitFileBytes,
@@ -18,7 +14,8 @@ record SegmentSettings(
         long stagingBytes,
         long checkpointSeconds,
         long reserveBytes,
-        Set<Durability> directWrites) {
+        boolean directWrites,
+        boolean directUnforcedWrites) {
     static SegmentSettings of(PluginConfig config) {
         return new SegmentSettings(
                 config.integer("commitFileBytes"),
@@ -28,19 +25,12 @@ record SegmentSettings(
                 config.integer("stagingBytes"),
                 config.integer("checkpointSeconds"),
                 config.optional("reserveBytes") == null ? 0 : config.integer("reserveBytes"),
-                directWrites(Objects.requireNonNullElse(config.optional("directWrites"), "disk")));
+                config.optional("directWrites") == null || config.flag("directWrites"),
+                Boolean.parseBoolean(config.optional("directUnforcedWrites")));
     }
 
-    private static Set<Durability> directWrites(String value) {
-        return switch (value) {
-            case "disk" -> EnumSet.of(Durability.DISK);
-            case "all" -> EnumSet.allOf(Durability.class);
-            case "none" -> EnumSet.noneOf(Durability.class);
-            default ->
-                    throw new IllegalArgumentException(
-                            "setting 'directWrites' must be disk, all or none, not '"
-                                    + value
-                                    + "'");
-        };
+    /** Returns true if a log with this durability may be written with direct I/O. */
+    boolean allowsDirect(Durability durability) {
+        return durability == Durability.DISK ? directWrites : directUnforcedWrites;
     }
 }

@@ -27,6 +27,7 @@ final class Streaming {
     private volatile long earlierReadBytes;
     private long averageRoundBytes;
     private boolean large;
+    private boolean written;
 
     /**
      * Records the size of the previous round, and returns true if the next one is streamed.
@@ -34,6 +35,11 @@ final class Streaming {
      * @param largeBytes the average size at which streaming starts; it ends below half of that
      */
     boolean nextRound(int previousBytes, int largeBytes) {
+        if (!written) { // Earlier reads belong to the broker's recovery.
+            written = true;
+            readBytes.set(0);
+            earlierReadBytes = 0;
+        }
         long counted = Math.min(previousBytes, (long) MAX_WEIGHT * largeBytes);
         averageRoundBytes += Math.floorDiv(counted - averageRoundBytes, ROUNDS);
         large = averageRoundBytes >= (large ? largeBytes / 2 : largeBytes);

@@ -81,21 +81,38 @@ class SegmentDirectWritesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"disk, DISK, 7", "disk, OS, 0", "all, OS, 7", "all, DISK, 7", "none, DISK, 0"})
-    void theSettingSelectsTheDurabilities(String setting, Durability durability, int expected)
-            throws IOException {
-        crashAndOpen(EngineBench.shipped(files, "directWrites", setting), durability);
+    @CsvSource({
+        "directWrites, true, DISK, 7",
+        "directWrites, true, OS, 0",
+        "directWrites, false, DISK, 0",
+        "directUnforcedWrites, true, OS, 7"
+    })
+    void theSettingsSelectTheDurabilities(
+            String key, String value, Durability durability, int expected) throws IOException {
+        crashAndOpen(EngineBench.shipped(files, key, value), durability);
 
         assertThat(directRounds(10, LARGE)).isEqualTo(expected);
         assertHasEverything();
     }
 
     @Test
-    void anUnknownSettingIsRefused() {
-        EngineHarness wrong = EngineBench.shipped(new VolatileFileLayer(), "directWrites", "true");
+    void aDiskThatFillsSuddenlyRefusesTheAppendAndStaysReadable() throws IOException {
+        crashAndOpen(EngineBench.shipped(files, "reserveBytes", "20000000"), Durability.DISK);
+        assertThat(directRounds(5, LARGE)).isPositive();
 
-        assertThatThrownBy(wrong::open)
-                .hasMessage("setting 'directWrites' must be disk, all or none, not 'true'");
+        files.capacityBytes(files.usedBytes() + LARGE / 2);
+
+        assertThatThrownBy(() -> directRounds(1, LARGE)).hasMessageContaining("is refused");
+        assertHasEverything();
+    }
+
+    @Test
+    void readsBeforeTheFirstAppendAreNotThoseOfALaggingReader() throws IOException {
+        directRounds(20, LARGE);
+        crashAndOpen(harness, Durability.DISK);
+        assertHasEverything();
+
+        assertThat(directRounds(10, LARGE)).isEqualTo(7);
     }
 
     @Test

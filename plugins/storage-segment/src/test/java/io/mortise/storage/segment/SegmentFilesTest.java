@@ -125,7 +125,7 @@ class SegmentFilesTest {
 
     @Test
     void largeRoundsFindTheirRoomWritten() throws IOException {
-        EngineHarness harness = EngineBench.shipped(files, "directWrites", "none");
+        EngineHarness harness = EngineBench.shipped(files, "directWrites", "false");
         StorageEngine engine = harness.open();
         LogStorage log = open(engine, 1, Durability.DISK, 64 << 20);
         int grown = 0;

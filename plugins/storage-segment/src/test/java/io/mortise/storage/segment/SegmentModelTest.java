@@ -52,7 +52,7 @@ class SegmentModelTest {
         settings.put("ownRoundBytes", "400");
         var directWrites = new AtomicInteger();
         for (int seed = 0; seed < SEEDS; seed++) {
-            settings.put("directWrites", seed % 4 == 0 ? "all" : "disk");
+            settings.put("directUnforcedWrites", String.valueOf(seed % 4 == 0));
             var files = new VolatileFileLayer(seed);
             EngineHarness harness =
                     new EngineHarness(new SegmentStorageProvider(), settings, seed, files)

@@ -47,6 +47,9 @@ final class Round {
     /** True once a file has refused direct I/O. Guarded by the round lock. */
     private boolean directRefused;
 
+    /** True if the current round has read the free space. Guarded by the round lock. */
+    private boolean spaceChecked;
+
     /**
      * The logs that have appended since their last flush or force, whichever their durability
      * requires.
@@ -160,9 +163,11 @@ final class Round {
         log.roundDirect =
                 log.allowsDirect
                         && log.streaming.nextRound(log.roundBytes, settings.ownRoundBytes());
-        if (log.roundDirect) {
+        spaceChecked &= !logs.isEmpty();
+        if (!spaceChecked && (log.roundDirect || log.durability != Durability.DISK)) {
             // No space is preallocated, and a failed write would make the log unreadable.
             reserve.checkAtNextAppend();
+            spaceChecked = true;
         }
         log.roundBytes = 0;
         log.roundOwn = log.roundDirect;

@@ -95,10 +95,12 @@ class SegmentDirectWritesTest {
         assertHasEverything();
     }
 
-    @Test
-    void aDiskThatFillsSuddenlyRefusesTheAppendAndStaysReadable() throws IOException {
-        crashAndOpen(EngineBench.shipped(files, "reserveBytes", "20000000"), Durability.DISK);
-        assertThat(directRounds(5, LARGE)).isPositive();
+    @ParameterizedTest
+    @CsvSource({"DISK, 2", "OS, 0"})
+    void aDiskThatFillsSuddenlyRefusesTheAppendAndStaysReadable(Durability durability, int direct)
+            throws IOException {
+        crashAndOpen(EngineBench.shipped(files, "reserveBytes", "20000000"), durability);
+        assertThat(directRounds(5, LARGE)).isEqualTo(direct);
 
         files.capacityBytes(files.usedBytes() + LARGE / 2);
 

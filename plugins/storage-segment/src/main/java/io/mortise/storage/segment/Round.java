@@ -408,48 +408,13 @@ final class Round {
         } finally {
             log.lock.unlock();
         }
-        if (!direct || !writeDirect(log, extent, file, payloads, position, to)) {
-            writeCached(log, extent, file, payloads, position, to);
-        }
-    }
-
-    /** Returns false if the file refuses direct I/O. */
-    private boolean writeDirect(
-            SegmentLog log,
-            Extent extent,
-            StorageFile file,
-            ByteBuffer[] payloads,
-            int position,
-            int to)
-            throws IOException {
-        if (!extent.appendDirect(file, payloads, position, to)) {
-            if (!directRefused) {
-                LOG.info(
-                        "Direct I/O is not available for file '{}'; it needs ext4 or XFS. Large"
-                                + " writes use the page cache, which takes more CPU time",
-                        file.path());
+        if (direct) {
+            if (extent.appendDirect(file, payloads, position, to)) {
+                countDirect(log, extent, to - position);
+                return;
             }
-            directRefused = true;
-            return false;
+            stopDirectWrites(file);
         }
-        metrics.directBytes().add(to - position);
-        log.lock.lock();
-        try {
-            extent.directBytes += to - position;
-        } finally {
-            log.lock.unlock();
-        }
-        return true;
-    }
-
-    private void writeCached(
-            SegmentLog log,
-            Extent extent,
-            StorageFile file,
-            ByteBuffer[] payloads,
-            int position,
-            int to)
-            throws IOException {
         if (log.durability == Durability.DISK) {
             extent.allocate(file, to, log.extentBytes);
             if (extent.needsPreallocation(log.extentBytes)) {
@@ -460,6 +425,26 @@ final class Round {
             file.write(payloads[0], (long) ExtentFile.DATA + position);
         } else {
             file.write(payloads, (long) ExtentFile.DATA + position);
+        }
+    }
+
+    private void countDirect(SegmentLog log, Extent extent, int bytes) {
+        metrics.directBytes().add(bytes);
+        log.lock.lock();
+        try {
+            extent.directBytes += bytes;
+        } finally {
+            log.lock.unlock();
+        }
+    }
+
+    private void stopDirectWrites(StorageFile refusing) {
+        if (!directRefused) {
+            directRefused = true;
+            LOG.info(
+                    "Direct I/O is not available for file '{}'; it needs ext4 or XFS. Large"
+                            + " writes use the page cache, which takes more CPU time",
+                    refusing.path());
         }
     }
 

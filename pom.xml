@@ -8,7 +8,7 @@
 
     <groupId>io.mortise</groupId>
     <artifactId>mortise</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.7.0-SNAPSHOT</version>
     <packaging>pom</packaging>
     <name>Mortise</name>
     <description>A message broker made of plugins: one log, every protocol.</description>
@@ -27,6 +27,7 @@
         <module>plugins/lib/connections</module>
         <module>plugins/lib/drivers</module>
         <module>plugins/lib/mapping</module>
+        <module>plugins/lib/lake</module>
         <module>plugins/protocol-mqtt</module>
         <module>plugins/protocol-kafka</module>
         <module>plugins/protocol-amqp/model</module>
@@ -37,8 +38,14 @@
         <module>plugins/storage-segment</module>
         <module>plugins/storage-memory</module>
         <module>plugins/storage-rocksdb</module>
+        <module>plugins/storage-tiered</module>
+        <module>plugins/storage-directory</module>
+        <module>plugins/storage-s3</module>
+        <module>plugins/storage-hdfs</module>
         <module>plugins/auth-builtin</module>
         <module>plugins/auth-jwt</module>
+        <module>plugins/auth-http</module>
+        <module>plugins/auth-ldap</module>
         <module>plugins/tracing-otlp</module>
         <module>plugins/formats</module>
         <module>plugins/lib/connector-testing</module>
@@ -48,18 +55,23 @@
         <module>plugins/connector-kafka-connect</module>
         <module>plugins/connector-kafka</module>
         <module>plugins/connector-mqtt</module>
+        <module>plugins/connector-copy</module>
         <module>plugins/connector-amqp</module>
         <module>plugins/connector-pulsar</module>
         <module>plugins/connector-redis</module>
+        <module>plugins/connector-sql</module>
         <module>plugins/connector-http</module>
         <module>plugins/connector-opensearch</module>
         <module>plugins/connector-s3</module>
+        <module>plugins/connector-iceberg</module>
         <module>plugins/connector-file</module>
         <module>plugins/admin-http</module>
         <module>plugins/admin-console</module>
         <module>archetype</module>
+        <module>manifest</module>
         <module>cli</module>
         <module>distribution</module>
+        <module>operator</module>
         <module>simulation</module>
         <module>tests</module>
         <module>tests/runner</module>
@@ -71,12 +83,13 @@
         <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
         <maven.compiler.release>25</maven.compiler.release>
         <!-- The version above, as plugins outside this tree need it: theirs differs. -->
-        <mortise.version>0.6.0-SNAPSHOT</mortise.version>
+        <mortise.version>0.7.0-SNAPSHOT</mortise.version>
         <mortise.root>${maven.multiModuleProjectDirectory}</mortise.root>
 
         <!-- Libraries that are shipped. -->
         <netty.version>4.2.18.Final</netty.version>
         <slf4j.version>2.0.20</slf4j.version>
+        <jsqlparser.version>5.4</jsqlparser.version>
         <jackson.version>2.22.4</jackson.version>
         <jackson-annotations.version>2.22</jackson-annotations.version>
         <felix.version>7.0.5</felix.version>
@@ -95,6 +108,7 @@
         <snappy.version>1.1.10.7</snappy.version>
         <rocksdb.version>11.8.1</rocksdb.version>
         <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+        <unboundid.version>7.0.6</unboundid.version>
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <avro.version>1.12.1</avro.version>
         <protobuf.version>4.33.2</protobuf.version>
@@ -102,6 +116,10 @@
         <postgresql.version>42.7.14</postgresql.version>
         <mongodb.version>5.14.0</mongodb.version>
         <jedis.version>8.0.2</jedis.version>
+        <iceberg.version>1.12.0</iceberg.version>
+        <!-- What iceberg-core is built against. -->
+        <iceberg-httpclient.version>5.6.4</iceberg-httpclient.version>
+        <commons-io.version>2.20.0</commons-io.version>
         <parquet.version>1.18.2</parquet.version>
         <rabbitmq-client.version>5.38.0</rabbitmq-client.version>
         <opensearch.version>3.9.0</opensearch.version>
@@ -109,6 +127,8 @@
         <mysql.version>9.6.0</mysql.version>
         <mariadb.version>3.5.11</mariadb.version>
         <debezium.version>3.5.0.Final</debezium.version>
+        <operator-sdk.version>5.3.2</operator-sdk.version>
+        <fabric8.version>7.9.0</fabric8.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
         <!-- Seen by compilers only. -->
@@ -286,6 +306,21 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-remote</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-security</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-kernel-admin</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-kernel-cluster</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
@@ -336,6 +371,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-mapping</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-lake</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>
@@ -400,6 +440,36 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-auth-http</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-auth-ldap</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-storage-tiered</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-storage-directory</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-storage-s3</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-storage-hdfs</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-tracing-otlp</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
@@ -440,6 +510,11 @@
             </dependency>
             <dependency>
                 <groupId>io.mortise</groupId>
+                <artifactId>mortise-connector-copy</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
                 <artifactId>mortise-connector-amqp</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
@@ -456,6 +531,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-connector-redis</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-connector-sql</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>
@@ -486,6 +566,11 @@
             <dependency>
                 <groupId>io.mortise</groupId>
                 <artifactId>mortise-admin-console</artifactId>
+                <version>${mortise.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.mortise</groupId>
+                <artifactId>mortise-manifest</artifactId>
                 <version>${mortise.version}</version>
             </dependency>
             <dependency>
@@ -551,11 +636,6 @@
             <dependency>
                 <groupId>org.apache.ratis</groupId>
                 <artifactId>ratis-metrics-api</artifactId>
-                <version>${ratis.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>org.apache.ratis</groupId>
-                <artifactId>ratis-metrics-default</artifactId>
                 <version>${ratis.version}</version>
             </dependency>
             <dependency>
@@ -749,8 +829,24 @@
             </dependency>
             <dependency>
                 <groupId>org.apache.hadoop</groupId>
+                <artifactId>hadoop-client-runtime</artifactId>
+                <version>${hadoop.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.hadoop</groupId>
+                <artifactId>hadoop-client-minicluster</artifactId>
+                <version>${hadoop.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.hadoop</groupId>
                 <artifactId>hadoop-client-api</artifactId>
                 <version>${hadoop.version}</version>
+            </dependency>
+            <dependency>
+                <!-- Apache-2.0 or LGPL-2.1; taken under the former. -->
+                <groupId>com.github.jsqlparser</groupId>
+                <artifactId>jsqlparser</artifactId>
+                <version>${jsqlparser.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.duckdb</groupId>
@@ -792,6 +888,11 @@
                 <groupId>com.nimbusds</groupId>
                 <artifactId>nimbus-jose-jwt</artifactId>
                 <version>${nimbus-jose-jwt.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.unboundid</groupId>
+                <artifactId>unboundid-ldapsdk</artifactId>
+                <version>${unboundid.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.apache.avro</groupId>
@@ -942,6 +1043,25 @@
             </dependency>
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
+                <artifactId>sts</artifactId>
+                <version>${aws-sdk.version}</version>
+                <exclusions>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>netty-nio-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache-client</artifactId>
+                    </exclusion>
+                    <exclusion>
+                        <groupId>software.amazon.awssdk</groupId>
+                        <artifactId>apache5-client</artifactId>
+                    </exclusion>
+                </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
                 <artifactId>s3</artifactId>
                 <version>${aws-sdk.version}</version>
                 <exclusions>
@@ -958,6 +1078,11 @@
                         <artifactId>apache5-client</artifactId>
                     </exclusion>
                 </exclusions>
+            </dependency>
+            <dependency>
+                <groupId>software.amazon.awssdk</groupId>
+                <artifactId>apache5-client</artifactId>
+                <version>${aws-sdk.version}</version>
             </dependency>
             <dependency>
                 <groupId>software.amazon.awssdk</groupId>
@@ -1127,7 +1252,7 @@
                                 <useMissingFile>false</useMissingFile>
                                 <force>true</force>
                                 <licenseMerges>
-                                    <licenseMerge>Apache-2.0|Apache Software License 2.0|Apache License Version 2.0|Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0|The Apache License, Version 2.0|Apache License 2.0|Apache 2.0|Apache 2|Apache-2|AL 2.0</licenseMerge>
+                                    <licenseMerge>Apache-2.0|Apache Software License 2.0|Apache License Version 2.0|Apache License, Version 2.0|Apache License, Version 2|The Apache Software License, Version 2.0|The Apache Software License, version 2.0|The Apache License, Version 2.0|Apache License 2.0|Apache 2.0|Apache 2|Apache 2 License|Apache-2|AL 2.0</licenseMerge>
                                     <licenseMerge>MIT|MIT license|MIT License|The MIT License|MIT-0|Bouncy Castle Licence</licenseMerge>
                                     <licenseMerge>BSD-2-Clause|BSD 2-Clause License</licenseMerge>
                                     <licenseMerge>BSD-3-Clause|Go License|BSD 3-Clause License|The BSD 3-Clause License|The BSD License</licenseMerge>

@@ -9,14 +9,14 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
     <artifactId>mortise-plugin-archetype</artifactId>
     <packaging>maven-archetype</packaging>
     <name>Mortise plugin archetype</name>
-    <description>Generates a plugin project: storage, protocol, connector or auth.</description>
+    <description>Generates a plugin project: storage, object-store, protocol, connector or auth.</description>
 
     <properties>
         <!-- Escapes placeholders that the archetype must resolve, not this build. -->
@@ -49,7 +49,7 @@
         </extensions>
         <plugins>
             <plugin>
-                <!-- Copies the test kit's reference engine as the storage template. -->
+                <!-- Copies the test kit's reference engine as the storage template, and storage-directory as that of an object store. -->
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-antrun-plugin</artifactId>
                 <executions>
@@ -69,6 +69,8 @@
                                         <contains value="// SPDX-License"/>
                                     </linecontains>
                                     <tokenfilter>
+                                        <replacestring from="io.mortise.storage.directory" to="${dollar}{package}"/>
+                                        <replacestring from="&quot;directory&quot;" to="&quot;${dollar}{artifactId}&quot;"/>
                                         <replacestring from="io.mortise.spi.testing.reference" to="${dollar}{package}"/>
                                         <replacestring from="&quot;reference&quot;" to="&quot;${dollar}{artifactId}&quot;"/>
                                     </tokenfilter>
@@ -81,6 +83,14 @@
                                 </copy>
                                 <copy todir="${to}/test/java" overwrite="true">
                                     <fileset dir="${from}" includes="*Test.java"/>
+                                    <filterchain refid="template"/>
+                                </copy>
+                                <copy todir="${to}/../../object-store/src/main/java" overwrite="true">
+                                    <fileset dir="../plugins/storage-directory/src/main/java/io/mortise/storage/directory"/>
+                                    <filterchain refid="template"/>
+                                </copy>
+                                <copy todir="${to}/../../object-store/src/test/java" overwrite="true">
+                                    <fileset dir="../plugins/storage-directory/src/test/java/io/mortise/storage/directory"/>
                                     <filterchain refid="template"/>
                                 </copy>
                             </target>

@@ -4,7 +4,7 @@
 # Prints a Markdown table that compares Mortise with a peer, one row for each load.
 # Input: lines of SIDE <tab> LOAD <tab> key=value ..., where SIDE is "mortise" or "peer". The nth lines of the two sides are a pair of runs.
 # Variables: peer (its name), and columns (KEY:TITLE:KIND, separated by "|"). KIND is "more" or "less" for the direction that is better,
-# or "plain" for a figure without a ratio, of which less is better. A peer's figure is bold if it is the better one.
+# "plain" for a figure without a ratio, of which less is better, or "own" for one that only Mortise has. A peer's figure is bold if it is the better one.
 BEGIN { FS = "\t" }
 
 {
@@ -49,11 +49,12 @@ function cells(load, key, kind,    count, run, ours, theirs, ratios, our, their,
     for (run = 1; run <= count; run++) {
         ours[run] = figures["mortise", load, key, run] + 0
         theirs[run] = figures["peer", load, key, run] + 0
-        if (kind == "plain") continue
+        if (kind == "plain" || kind == "own") continue
         if (ours[run] <= 0 || theirs[run] <= 0) fail("run " run " of '" load "' has no figure for " key)
         ratios[run] = ours[run] / theirs[run]
     }
     our = median(ours, count)
+    if (kind == "own") return " " rounded(our) " |"
     their = median(theirs, count)
     if (kind != "plain") ratio = median(ratios, count)
     text = rounded(their)
@@ -75,8 +76,8 @@ END {
         split(specs[c], spec, ":")
         keys[c] = spec[1]
         kinds[c] = spec[3]
-        head = head " " spec[2] " | " peer " |" (kinds[c] == "plain" ? "" : " ratio |")
-        rule = rule " ---: | ---: |" (kinds[c] == "plain" ? "" : " ---: |")
+        head = head " " spec[2] " |" (kinds[c] == "own" ? "" : " " peer " |" (kinds[c] == "plain" ? "" : " ratio |"))
+        rule = rule " ---: |" (kinds[c] == "own" ? "" : " ---: |" (kinds[c] == "plain" ? "" : " ---: |"))
     }
     print head
     print rule

@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -104,6 +104,48 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-auth-http</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-auth-ldap</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-tiered</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-directory</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-s3</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-hdfs</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-tracing-otlp</artifactId>
             <version>${project.version}</version>
             <scope>runtime</scope>
@@ -153,6 +195,13 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-connector-copy</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-connector-amqp</artifactId>
             <version>${project.version}</version>
             <scope>runtime</scope>
@@ -175,6 +224,20 @@
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-connector-redis</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-connector-sql</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+            <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-connector-iceberg</artifactId>
             <version>${project.version}</version>
             <scope>runtime</scope>
             <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -29,6 +29,9 @@
         <module>connectors</module>
         <module>host</module>
         <module>cluster</module>
+        <module>remote</module>
+        <module>security</module>
+        <module>admin</module>
         <module>broker</module>
     </modules>
 

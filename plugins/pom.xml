@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -111,13 +111,15 @@ Implementation-Version: ${project.version}
 # Nested jars are compressed already, and a first start unpacks them.
 -compression: STORE
 # Of SPI packages that are 0.x, a minor step may break: a plugin takes the minor version it was built with.
-Import-Package: io.mortise.spi.(admin|broker|connector|protocol|queue|trace);version="${range;[==,=+);${@}}", \
+Import-Package: io.mortise.spi.(admin|broker|connector|objects|protocol|queue|tiered|trace);version="${range;[==,=+);${@}}", \
   io.mortise.spi.*, \
   io.netty.*;version="[4.2,4.3)", \
+  !org.slf4j.impl, \
   org.slf4j.*;version="[1.7,3)", \
   org.jspecify.*;resolution:=optional, \
   com.sun.net.httpserver.*;resolution:=optional, \
   javax.*;resolution:=optional, \
+  jdk.net;resolution:=optional, \
   org.ietf.*;resolution:=optional, \
   org.w3c.dom.*;resolution:=optional, \
   org.xml.sax.*;resolution:=optional, \

@@ -9,13 +9,18 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
     <artifactId>mortise-simulation</artifactId>
     <name>Mortise simulation</name>
     <description>One broker or a cluster of three on one thread, from a seed.</description>
+
+    <properties>
+        <!-- Without the optimizing compiler, the simulations take much longer. -->
+        <mortise.test.compilerLevel>4</mortise.test.compilerLevel>
+    </properties>
 
     <dependencies>
         <dependency>
@@ -32,6 +37,11 @@
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-storage-segment</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-tiered</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -19,9 +19,9 @@
 
     <properties>
         <!-- What the SPI is compared with; renewed by .ci/baseline. -->
-        <spi.baseline>0.5.0</spi.baseline>
-        <spi.baseline.stable>0.5.0</spi.baseline.stable>
-        <spi.unstable>io.mortise.spi.(admin|broker|connector|protocol|queue|trace)</spi.unstable>
+        <spi.baseline>0.6.0</spi.baseline>
+        <spi.baseline.stable>0.6.0</spi.baseline.stable>
+        <spi.unstable>io.mortise.spi.(admin|broker|connector|objects|protocol|queue|tiered|trace)</spi.unstable>
     </properties>
 
     <dependencies>

@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -119,12 +119,37 @@
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
+            <artifactId>mortise-auth-http</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-auth-ldap</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-tiered</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-storage-directory</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
             <artifactId>mortise-tracing-otlp</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-connector-jdbc</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-connector-copy</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -163,6 +188,20 @@
             <scope>test</scope>
             <exclusions>
                 <!-- Only so that it is built before. Embedded brokers would start the optional connectors without their libraries. -->
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <!-- Only so that it is built before. It runs as a process, with its own libraries. -->
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-operator</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
                 <exclusion>
                     <groupId>*</groupId>
                     <artifactId>*</artifactId>

@@ -4,7 +4,8 @@
 #
 # Debian's RabbitMQ as a peer, one node with its own folders and ports, and RabbitMQ's PerfTest for both sides.
 #   rabbitmq.sh start DIR PORT [CPU] | stop DIR | version | fetch LIBS | tool LIBS ARGS...
-# Environment: JAVA (java of JDK 11 or later), PERF_TEST_VERSION (2.22.1)
+# Environment: JAVA (java of JDK 11 or later), PERF_TEST_VERSION (2.22.1),
+#   RABBITMQ_FIRST_PORT (the PORT of the first node, for a node that joins its cluster)
 set -euo pipefail
 java=${JAVA:-java}
 version=${PERF_TEST_VERSION:-2.22.1}
@@ -35,9 +36,13 @@ case ${1:-} in
         bin=$(ls -d /usr/lib/rabbitmq/bin/rabbitmq-server 2> /dev/null) || { echo "RabbitMQ is missing: apt-get install rabbitmq-server" >&2; exit 2; }
         mkdir -p "$dir"/{data,log,home}
         printf 'listeners.tcp.1 = 127.0.0.1:%s\nlog.file.level = error\n' "$port" > "$dir/rabbitmq.conf"
+        first=${RABBITMQ_FIRST_PORT:-$port}
+        [ "$first" = "$port" ] ||
+            printf 'cluster_formation.peer_discovery_backend = classic_config\ncluster_formation.classic_config.nodes.1 = bench%s@localhost\n' "$first" >> "$dir/rabbitmq.conf"
         echo '[].' > "$dir/plugins"
+        (umask 077 && echo benchmark > "$dir/home/.erlang.cookie")
         export HOME=$dir/home RABBITMQ_NODENAME="bench$port@localhost" RABBITMQ_CONFIG_FILE=$dir/rabbitmq.conf RABBITMQ_MNESIA_BASE=$dir/data \
-            RABBITMQ_LOG_BASE=$dir/log RABBITMQ_ENABLED_PLUGINS_FILE=$dir/plugins RABBITMQ_DIST_PORT=$((port + 1)) ERL_EPMD_PORT=$((port + 2)) \
+            RABBITMQ_LOG_BASE=$dir/log RABBITMQ_ENABLED_PLUGINS_FILE=$dir/plugins RABBITMQ_DIST_PORT=$((port + 1)) ERL_EPMD_PORT=$((first + 2)) \
             RABBITMQ_PID_FILE=$dir/pid RABBITMQ_NODE_PORT=$port
         ${cpu:+taskset -c "$cpu"} "$bin" > "$dir/out" 2>&1 &
         for _ in $(seq 600); do
@@ -52,7 +57,7 @@ case ${1:-} in
         kill "$pid" 2> /dev/null || true
         while kill -0 "$pid" 2> /dev/null; do sleep 0.1; done
         port=$(sed -n 's/^listeners.*:\([0-9]*\)$/\1/p' "$2/rabbitmq.conf")
-        ERL_EPMD_PORT=$((port + 2)) epmd -kill > /dev/null || true
+        ERL_EPMD_PORT=$((port + 2)) epmd -kill > /dev/null 2>&1 || true
         ;;
     version) dpkg-query -W -f 'RabbitMQ ${Version}\n' rabbitmq-server ;;
     fetch) fetch "$2" ;;

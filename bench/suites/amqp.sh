@@ -12,6 +12,7 @@ perf_test() { # PORT QUEUE SECONDS KIND PRODUCERS SIZE
     case $4 in
         transient) options+=(-a -q 1000) ;;
         confirmed) options+=(-f persistent -c 1000 -q 1000) ;;
+        quorum) options+=(-f persistent -c 1000 -q 1000 -qa x-queue-type=quorum) ;;
     esac
     taskset -c $loader_cpu bash bench/peers/rabbitmq.sh tool "$perf_libs" "${options[@]}" 2> /dev/null
 }
@@ -80,6 +81,42 @@ messages() {
     kill_pid "$pid"
     stop_rabbitmq
     rm -rf "$dir"
+}
+
+# Three nodes on each side.
+quorum() {
+    local i port load side figures nodes=() peer
+    local -A names=(["1 100"]="confirmed, 1 pair, 100 B" ["4 1024"]="confirmed, 4 pairs, 1 KB")
+    source "$root/bench/suites/cluster.sh"
+    bash bench/peers/rabbitmq.sh fetch "$perf_libs"
+    rm -rf "$work/cluster"
+    start_mortise_cluster
+    amqp_port=$(node_port "$(leader_of mortise)" amqp) pid=${cluster_pids[mortise]}
+    for port in $peer_port $((peer_port + 10)) $((peer_port + 20)); do
+        RABBITMQ_FIRST_PORT=$peer_port bash bench/peers/rabbitmq.sh start "$work/cluster/rabbitmq$port" "$port"
+        nodes+=("$(< "$work/cluster/rabbitmq$port/pid")")
+        pids+=("${nodes[-1]}")
+    done
+    peer=${nodes[0]},${nodes[1]},${nodes[2]}
+    measure mortise "${FIRST_WARMUP:-60}" quorum 1 100 > /dev/null
+    for i in $(seq "$runs"); do
+        for load in "1 100" "4 1024"; do
+            for side in $(sides_in_turn "$i"); do
+                # shellcheck disable=SC2086 # a load is two words
+                figures=$(measure "$side" "$warmup" quorum $load)
+                sample "$side" "${names[$load]}" "$figures"
+            done
+        done
+    done
+    for port in $((peer_port + 20)) $((peer_port + 10)) $peer_port; do
+        # A node that had not joined would have written none of the queue's messages.
+        [ "$(du -sk "$work/cluster/rabbitmq$port"/data/*/quorum | cut -f1)" -gt 1000 ] || fail "RabbitMQ's node on port $port has no replica"
+        bash bench/peers/rabbitmq.sh stop "$work/cluster/rabbitmq$port"
+    done
+    stop_cluster mortise
+    rm -rf "$work/cluster"
+    heading "AMQP in a cluster" "The confirmed loads of the section AMQP 0-9-1 on a quorum queue, beside three nodes of $(bash bench/peers/rabbitmq.sh version). The clients connect to the queue's leader. Mortise has TLS between its nodes, and RabbitMQ does not. CPU is the sum of three nodes."
+    compare RabbitMQ 'rate:messages/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
 }
 
 declare_queues() { # PORT CONNECTIONS

@@ -6,11 +6,13 @@
 declare -A cluster_pids node_pids
 declare -A cluster_servers=([mortise]=127.0.0.1:18000,127.0.0.1:18100,127.0.0.1:18200 [kafka]=127.0.0.1:18400,127.0.0.1:18410,127.0.0.1:18420)
 declare -A port_offsets=([kafka]=0 [mqtt]=5 [admin]=10 [amqp]=15 [amqp-management]=20 [amqp-prometheus]=25 [rocketmq-grpc]=30 [rocketmq]=35)
+declare -A first_ports=([mortise]=18000 [older]=18500)
+own=mortise # The cluster of Mortise that the functions address: "older" is another version beside it.
 rocketmq_libs=$root/bench/target/peers/rocketmq
 node_heap=-Xmx1g
 
-node_port() { echo $((18000 + 100 * $1 + port_offsets[$2])); } # NODE LISTENER
-on_node() { "$home/bin/mortise" "${@:2}" --data "$work/cluster/mortise$1/data"; } # NODE COMMAND...
+node_port() { echo $((first_ports[$own] + 100 * $1 + port_offsets[$2])); } # NODE LISTENER
+on_node() { "$home/bin/mortise" "${@:2}" --data "$work/cluster/$own$1/data"; } # NODE COMMAND...
 kafka_topics() { bash bench/peers/kafka.sh tool "$kafka_libs" org.apache.kafka.tools.TopicCommand --bootstrap-server "${cluster_servers[$1]}" "${@:2}"; }
 
 started() { # SIDE NODE PID
@@ -21,10 +23,10 @@ started() { # SIDE NODE PID
 }
 
 start_mortise_node() { # NODE
-    local folder=$work/cluster/mortise$1
+    local folder=$work/cluster/$own$1
     MORTISE_JAVA_OPTS="$node_heap ${MORTISE_JAVA_OPTS:-}" \
-        "$home/bin/mortise" start --conf "$folder/conf" --data "$folder/data" >> "$work/cluster/mortise$1.log" 2>&1 &
-    started mortise "$1" $!
+        "$home/bin/mortise" start --conf "$folder/conf" --data "$folder/data" >> "$folder.log" 2>&1 &
+    started $own "$1" $!
 }
 
 start_kafka_node() { # NODE
@@ -33,23 +35,23 @@ start_kafka_node() { # NODE
 }
 
 start_mortise_cluster() {
-    local id listener folder
+    local id listener folder base=$((first_ports[$own] + 90))
     mkdir -p "$work/cluster"
-    "$home/bin/mortise" cluster key "$work/cluster/cluster.key" > /dev/null
+    "$home/bin/mortise" cluster key "$work/cluster/$own.key" > /dev/null
     for id in 0 1 2; do
-        folder=$work/cluster/mortise$id
+        folder=$work/cluster/$own$id
         mkdir -p "$folder/conf" "$folder/data"
         cp "$home/conf/logging.properties" "$folder/conf/"
         ln -s "$work/cache" "$folder/data/cache"
         {
             echo "nodeId: $id"
-            echo "cluster: {peers: [0@127.0.0.1:18090, 1@127.0.0.1:18190, 2@127.0.0.1:18290], key: '$work/cluster/cluster.key'}"
+            echo "cluster: {peers: [0@127.0.0.1:$base, 1@127.0.0.1:$((base + 100)), 2@127.0.0.1:$((base + 200))], key: '$work/cluster/$own.key'}"
             echo "listeners:"
             for listener in "${!port_offsets[@]}"; do echo "  $listener: {port: $(node_port $id "$listener")}"; done
         } > "$folder/conf/mortise.yaml"
         start_mortise_node $id
     done
-    leader_of mortise > /dev/null
+    leader_of $own > /dev/null
 }
 
 start_kafka_cluster() {
@@ -77,7 +79,7 @@ $(printf 'ssl.%s.location=%s\nssl.%s.password=benchmark\n' keystore "$store" key
 stop_cluster() { # SIDE
     local id
     for id in 0 1 2; do kill_pid "${node_pids[$1$id]}"; done
-    rm -rf "$work/cluster/$1"[0-9] "$work/cluster/cluster.key"
+    rm -rf "$work/cluster/$1"[0-9] "$work/cluster/$1.key"
 }
 
 create_replicated_topic() { # SIDE NAME PARTITIONS
@@ -271,6 +273,40 @@ cluster_protocols() {
     stop_cluster mortise
 }
 
+# MQTT on the active node, at a fixed rate, at full load and one message at a time, beside another version.
+cluster_versions() { # HOME OF THE OTHER VERSION
+    local own home=$home i side rate figures
+    local -A homes=([mortise]=$home [older]=${1:?the unpacked distribution of another version}) ports
+    local -A loads=([1000]="1 000 a second" [0]="full load")
+    export MORTISE_AOT=off
+    for own in mortise older; do
+        home=${homes[$own]}
+        start_mortise_cluster
+        ports[$own]=$(node_port "$(leader_of $own)" mqtt)
+        for rate in 0 1000; do paced_mqtt "${ports[$own]}" "${cluster_pids[$own]}" devices $rate "${FIRST_WARMUP:-45}" >&2; done
+    done
+    for rate in 1000 0; do
+        for i in $(seq "$runs"); do
+            for side in $(sides_in_turn "$i"); do
+                own=${side/peer/older}
+                figures=$(paced_mqtt "${ports[$own]}" "${cluster_pids[$own]}" devices $rate "${SECONDS_EACH:-8}")
+                sample "$side" "${loads[$rate]}" "$figures"
+            done
+        done
+    done
+    for i in $(seq "$runs"); do
+        for side in $(sides_in_turn "$i"); do
+            own=${side/peer/older}
+            figures=$(paced_client MqttFlow "${cluster_pids[$own]}" 0 "${SECONDS_EACH:-8}" "--port=${ports[$own]}" --prefix=devices --qos=1 --credit=1 --pairs=1)
+            sample "$side" "one pair, one in flight" "$figures"
+        done
+    done
+    stop_cluster mortise
+    stop_cluster older
+    heading "A cluster beside ${1##*/}" "Eight pairs of MQTT clients exchange messages of 64 B at QoS 1 on the active node, with up to 20 in flight for each pair at full load. Both clusters are set up as in the section Cluster, but without an AOT cache. CPU is the sum of three nodes."
+    compare "${1##*/}" 'rate:deliveries/s:more|cpu_us:CPU, µs:less|p50_ms:p50, ms:plain|p99_ms:p99, ms:plain'
+}
+
 # Counts the elections while a producer saturates the cluster.
 cluster_saturated() {
     node_heap="-Xms1g -Xmx1g"
@@ -286,5 +322,5 @@ cluster() {
     declare -F "cluster_${part/-/_}" > /dev/null || { echo "bench/run cluster: unknown part '$part'" >&2; exit 2; }
     bash bench/peers/kafka.sh fetch "$kafka_libs"
     rm -rf "$work/cluster"
-    "cluster_${part/-/_}"
+    "cluster_${part/-/_}" "${@:2}"
 }

@@ -32,7 +32,7 @@ rocketmq() { # [retries]
         load peer $peer_name_port $peer_broker_port "$(cat "$work/rocketmq/pid")"
     } 3> "$work/mortise.turns" < "$work/rocketmq.turns"
     wait $loading
-    heading RocketMQ "Beside Apache RocketMQ ${ROCKETMQ_VERSION:-5.5.0} with \`${ROCKETMQ_FLUSH:-ASYNC_FLUSH}\`, whose name server is not counted. Mortise forces every message to disk before it answers. RocketMQ's remoting client sends messages of 1 KB to 8 queues from 16 threads, each of which waits for the answer. A run of sends or transactions lasts $seconds s, and a run of the push consumer reads all that was sent."
+    heading "RocketMQ$([ "${ROCKETMQ_FLUSH:-}" != SYNC_FLUSH ] || echo ", both forcing")" "Beside Apache RocketMQ ${ROCKETMQ_VERSION:-5.5.0} with \`${ROCKETMQ_FLUSH:-ASYNC_FLUSH}\`, whose name server is not counted. Mortise forces every message to disk before it answers. RocketMQ's remoting client sends messages of 1 KB to 8 queues from 16 threads, each of which waits for the answer. A run of sends or transactions lasts $seconds s, and a run of the push consumer reads all that was sent."
     compare RocketMQ 'rate:messages/s:more|cpu_us:CPU, µs:less|p99_ms:p99, ms:plain'
     memory_after_load RocketMQ "$(< "$work/rocketmq/pid")"
     kill_pid "$pid"

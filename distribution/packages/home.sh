@@ -33,7 +33,9 @@ copy_runtime() {
     rm -f "$work"/runtime/lib/{src.zip,ct.sym,security/system-cacerts}
 }
 
+# Made once for all packages of a run, in $work/runtime.
 link_runtime() {
+    [ ! -d "$work/runtime" ] || return 0
     if can_link; then
         quietly "$jdk/bin/jlink" -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 --add-modules "$modules" \
             --no-header-files --no-man-pages --generate-cds-archive --output "$work/runtime"
@@ -41,13 +43,17 @@ link_runtime() {
         copy_runtime
     fi
     rm -f "$work"/runtime/lib/server/classes_nocoops*.jsa # for heaps from 32 GB on
-    cp -RL "$work/runtime" "$home/runtime"                # Jib knows no links
-    chmod -R u=rwX,go=rX "$home/runtime"
+}
+
+install_runtime() { # TO
+    link_runtime
+    cp -RL "$work/runtime" "$1" # Jib knows no links
+    chmod -R u=rwX,go=rX "$1"
     # A JDK from a Linux package trusts whom this machine trusts, its private authorities included.
     if [ -L "$jdk/lib/security/cacerts" ]; then
         local public=/usr/share/ca-certificates/mozilla
         [ -d "$public" ] || fail "$public is missing: install ca-certificates, or set JAVA_HOME to a JDK from an archive"
-        "$jdk/bin/java" -XX:TieredStopAtLevel=1 "$here/TrustStore.java" "$public" "$home/runtime/lib/security/cacerts"
+        "$jdk/bin/java" -XX:TieredStopAtLevel=1 "$here/TrustStore.java" "$public" "$1/lib/security/cacerts"
     fi
 }
 
@@ -67,7 +73,7 @@ stage_home() {
     [ ! -d "$home" ] || return 0
     copy_distribution "$home"
     strip_natives "$home"
-    link_runtime
+    install_runtime "$home/runtime"
     set_times "$home"
     local environment=(PATH="$PATH" TMPDIR="${TMPDIR:-/tmp}")
     ! $quick || environment+=(MORTISE_TRAINING_MESSAGES=300)

@@ -40,7 +40,7 @@ image_architecture() {
 }
 
 # Jib writes Docker's archive, or OCI's without the health check. This makes of Docker's one that is both, as "docker save" does.
-add_oci_layout() { # JIB_ARCHIVE TAG TO
+add_oci_layout() { # JIB_ARCHIVE NAME:TAG TO
     local folder=$images/layout
     mkdir -p "$folder/blobs/sha256"
     tar -C "$folder" -xf "$1"
@@ -56,14 +56,23 @@ add_oci_layout() { # JIB_ARCHIVE TAG TO
             blob "$(jq -r '.[0].Config' manifest.json)" config.v1+json
             jq -r '.[0].Layers[]' manifest.json | while read -r layer; do blob "$layer" layer.v1.tar+gzip; done
         } | jq -cs '{schemaVersion: 2, mediaType: "application/vnd.oci.image.manifest.v1+json", config: .[0], layers: .[1:]}' > oci.json
-        jq -c --arg tag "$2" 'def file: "blobs/" + (.digest | sub(":"; "/"));
-            [{Config: (.config | file), RepoTags: ["mortise:" + $tag], Layers: (.layers | map(file))}]' oci.json > manifest.json
-        blob oci.json manifest.v1+json | jq -c --arg tag "$2" '{schemaVersion: 2, manifests: [. + {annotations: {
-            "org.opencontainers.image.ref.name": $tag, "io.containerd.image.name": ("docker.io/library/mortise:" + $tag)}}]}' > index.json
+        jq -c --arg name "$2" 'def file: "blobs/" + (.digest | sub(":"; "/"));
+            [{Config: (.config | file), RepoTags: [$name], Layers: (.layers | map(file))}]' oci.json > manifest.json
+        blob oci.json manifest.v1+json | jq -c --arg name "$2" --arg tag "${2#*:}" '{schemaVersion: 2, manifests: [. + {annotations: {
+            "org.opencontainers.image.ref.name": $tag, "io.containerd.image.name": ("docker.io/library/" + $name)}}]}' > index.json
         echo '{"imageLayoutVersion": "1.0.0"}' > oci-layout
         tar --sort=name --owner=0 --group=0 --numeric-owner --mtime="$timestamp" -cf "$3" oci-layout index.json manifest.json blobs
     )
     rm -rf "$folder" "$1"
+}
+
+run_jib() { # NAME:TAG FILE MAVEN_ARGUMENT...
+    mkdir -p "$work/maven/classes" # Jib insists on it
+    pack jib:buildTar "-Dimage.name=$1" "${@:3}" \
+        "-Dimage.architecture=$(image_architecture)" -Djib.disableUpdateChecks=true \
+        "-Djib.baseImageCache=$images/cache" "-Djib.applicationCache=$images/cache"
+    add_oci_layout "$images/jib.tar" "$1" "$work/$2"
+    mv "$work/$2" "$out/"
 }
 
 # Layers: the base; the run time and the slim broker, which both images share; what this image adds.
@@ -71,12 +80,7 @@ pack_image() { # NAME TAG PORTS
     local added=$images/$1 file=mortise-$version-$1-$(uname -m).tar
     install -D -m 644 "$here/image/$1.yaml" "$added/etc/mortise/mortise.yaml"
     install -m 644 "$home/conf/logging.properties" "$added/etc/mortise/"
-    mkdir -p "$work/maven/classes" # Jib insists on it
-    pack jib:buildTar "-Dimage.added=$added" "-Dimage.tag=$2" "-Djib.container.ports=$3" \
-        "-Dimage.architecture=$(image_architecture)" -Djib.disableUpdateChecks=true \
-        "-Djib.baseImageCache=$images/cache" "-Djib.applicationCache=$images/cache"
-    add_oci_layout "$images/jib.tar" "$2" "$work/$file"
-    mv "$work/$file" "$out/"
+    run_jib "mortise:$2" "$file" "-Dimage.added=$added" "-Djib.container.ports=$3"
 }
 
 # Splits the home into the layers runtime/, broker/ and, with what the slim image lacks, image/.

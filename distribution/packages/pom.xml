@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
@@ -62,7 +62,7 @@
                         </platforms>
                     </from>
                     <to>
-                        <image>mortise:${image.tag}</image>
+                        <image>${image.name}</image>
                     </to>
                     <outputPaths>
                         <tar>${package.work}/image/jib.tar</tar>
@@ -108,4 +108,41 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>operator</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>com.google.cloud.tools</groupId>
+                        <artifactId>jib-maven-plugin</artifactId>
+                        <configuration>
+                            <from>
+                                <image>tar://${package.work}/operator/base.tar</image>
+                            </from>
+                            <extraDirectories>
+                                <paths combine.self="override">
+                                    <path>${package.work}/operator/runtime</path>
+                                    <path>${package.work}/operator/program</path>
+                                </paths>
+                            </extraDirectories>
+                            <container combine.self="override">
+                                <entrypoint>/opt/mortise/bin/mortise-operator</entrypoint>
+                                <user>10001:10001</user>
+                                <workingDirectory>/</workingDirectory>
+                                <labels>
+                                    <org.opencontainers.image.title>Mortise operator</org.opencontainers.image.title>
+                                    <org.opencontainers.image.version>${project.version}</org.opencontainers.image.version>
+                                    <org.opencontainers.image.licenses>Apache-2.0</org.opencontainers.image.licenses>
+                                </labels>
+                                <creationTime>${project.build.outputTimestamp}</creationTime>
+                                <filesModificationTime>${project.build.outputTimestamp}</filesModificationTime>
+                            </container>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

@@ -25,6 +25,7 @@ build_core() {
     local folder=$work/core/mortise-$version
     copy_distribution "$folder"
     rm -r "$folder/connectors"
+    rm "$folder"/plugins/mortise-storage-s3-*.jar # The largest optional plugin.
     strip_natives "$folder"
     archive "$folder" "mortise-$version-core-linux.tar.gz"
 }

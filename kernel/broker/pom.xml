@@ -9,30 +9,18 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise-kernel-modules</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
     <artifactId>mortise-kernel</artifactId>
     <name>Mortise kernel</name>
-    <description>Puts the broker together: security, connectors, backups, administration.</description>
+    <description>Puts the broker together from the other modules of the kernel.</description>
 
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-sessions</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-connectors</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-cluster</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.mortise</groupId>
-            <artifactId>mortise-kernel-host</artifactId>
+            <artifactId>mortise-kernel-admin</artifactId>
         </dependency>
         <dependency>
             <groupId>io.netty</groupId>

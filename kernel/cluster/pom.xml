@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise-kernel-modules</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -32,6 +32,10 @@
         </dependency>
         <dependency>
             <groupId>org.apache.ratis</groupId>
+            <artifactId>ratis-client</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.apache.ratis</groupId>
             <artifactId>ratis-common</artifactId>
         </dependency>
         <dependency>
@@ -39,8 +43,18 @@
             <artifactId>ratis-grpc</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.apache.ratis</groupId>
+            <artifactId>ratis-metrics-api</artifactId>
+        </dependency>
+        <dependency>
             <groupId>io.mortise</groupId>
             <artifactId>mortise-kernel-log</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-kernel-metadata</artifactId>
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>

@@ -9,19 +9,23 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise-plugin-parent</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
     <artifactId>mortise-connector-http</artifactId>
     <name>Mortise connector: HTTP</name>
-    <description>Webhooks out and in.</description>
+    <description>Webhooks out and in, and calls to model servers.</description>
 
     <properties>
-        <mortise.architecture.libraries>com.fasterxml.jackson com.sun.net.httpserver</mortise.architecture.libraries>
+        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson com.sun.net.httpserver</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-mapping</artifactId>
+        </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>

@@ -9,7 +9,7 @@
     <parent>
         <groupId>io.mortise</groupId>
         <artifactId>mortise-plugin-parent</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <relativePath>../pom.xml</relativePath>
     </parent>
 
@@ -18,23 +18,17 @@
     <description>Objects in S3: sink.</description>
 
     <properties>
-        <mortise.architecture.libraries>io.mortise.mapping com.fasterxml.jackson software.amazon.awssdk org.apache.parquet io.airlift.compress</mortise.architecture.libraries>
-        <!-- Not on the class path of the tests, because it is not in the bundle. Read by Surefire and by tests/runner. -->
-        <maven.test.dependency.excludes>org.apache.hadoop:hadoop-client-api</maven.test.dependency.excludes>
+        <mortise.architecture.libraries>io.mortise.lake io.mortise.mapping com.fasterxml.jackson software.amazon.awssdk org.apache.parquet</mortise.architecture.libraries>
     </properties>
 
     <dependencies>
         <dependency>
             <groupId>io.mortise</groupId>
-            <artifactId>mortise-mapping</artifactId>
+            <artifactId>mortise-lake</artifactId>
         </dependency>
         <dependency>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>s3</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>url-connection-client</artifactId>
         </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.dataformat</groupId>
@@ -43,41 +37,6 @@
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
-        </dependency>
-        <dependency>
-            <!-- Without its native codecs: PageCompressor uses those in Java. -->
-            <groupId>org.apache.parquet</groupId>
-            <artifactId>parquet-hadoop</artifactId>
-            <exclusions>
-                <exclusion>
-                    <groupId>org.xerial.snappy</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>com.github.luben</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>commons-pool</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>javax.annotation</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <!-- For the compiler alone: Parquet's signatures name it. -->
-            <groupId>org.apache.hadoop</groupId>
-            <artifactId>hadoop-client-api</artifactId>
-            <scope>provided</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
         <dependency>
             <groupId>io.mortise</groupId>

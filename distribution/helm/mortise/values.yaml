@@ -1,8 +1,27 @@
 # Copyright 2026 the Mortise authors
 # SPDX-License-Identifier: Apache-2.0
 
-# One node. More are refused: partitions are not replicated yet. 0 stops the broker and keeps its data.
+# 1 is a single node, and 3 or 5 a cluster. 0 stops all pods and keeps their data.
+# Before you lower it, read "Shrink" in docs/administration/kubernetes.md.
 replicaCount: 1
+
+# For a replicaCount above 1. Further settings, such as electionTimeoutMillis, go into config.cluster.
+cluster:
+  existingSecret: ""        # required: a Secret with the key `cluster.key`, from `mortise cluster key`
+  port: 9100                # the nodes reach each other on this port and the next
+  antiAffinity: required    # or preferred: pods may share a machine, whose failure can then stop the cluster
+  topologyKey: kubernetes.io/hostname  # topology.kubernetes.io/zone gives each pod a zone of its own
+  maintenance: false        # true: the pods mount their volumes and run no broker, for a recovery or a restore
+
+# Broker nodes serve the clients of a cluster and store nothing. If there are any, the Services select only them.
+brokers:
+  replicaCount: 0
+  resources: {}             # empty: those of the members
+  autoscaling:
+    enabled: false          # true: replaces replicaCount
+    minReplicas: 2
+    maxReplicas: 10
+    targetCPUUtilizationPercentage: 70
 
 image:
   repository: mortise       # where you have pushed the image
@@ -81,6 +100,7 @@ serviceMonitor:
   labels: {}
 
 # A start after a crash reads the ends of the logs; the broker is restarted if that takes longer.
+# A node of a cluster has the same time to reopen its logs.
 startupSeconds: 600
 terminationGracePeriodSeconds: 60
 

@@ -4,9 +4,7 @@ SPDX-License-Identifier: Apache-2.0
 */ -}}
 {{- /* Refuses what would install and then not work. */ -}}
 {{- define "mortise.checks" -}}
-{{- if gt (int .Values.replicaCount) 1 -}}
-{{-   fail (printf "replicaCount is %d, but this chart runs one node: partitions are not replicated yet, so each replica would be a broker of its own with other messages" (int .Values.replicaCount)) -}}
-{{- end -}}
+{{- include "mortise.clusterChecks" . -}}
 {{- if hasKey .Values.config "listeners" -}}
 {{-   fail "config.listeners is not allowed: use listeners, from which the Services are made, too" -}}
 {{- end -}}
@@ -38,6 +36,55 @@ SPDX-License-Identifier: Apache-2.0
 {{-   end -}}
 {{-   if and $it.ingress (not $it.http) (or (not $it.tlsSecret) $it.ingress.tlsSecret) -}}
 {{-     fail (printf "listeners.%s.ingress needs listeners.%s.tlsSecret, and no tlsSecret of its own: an Ingress passes what is not HTTP through inside the listener's TLS. For plain TCP use external: true" $name $name) -}}
+{{-   end -}}
+{{- end -}}
+{{- end -}}
+
+{{- define "mortise.clusterChecks" -}}
+{{- $count := int .Values.replicaCount -}}
+{{- if not (has $count (list 0 1 3 5)) -}}
+{{-   fail (printf "replicaCount is %d, but must be 1 for a single node, 3 or 5 for a cluster, or 0 to stop" $count) -}}
+{{- end -}}
+{{- if eq $count 1 -}}
+{{-   if include "mortise.brokers" . -}}
+{{-     fail "brokers need a cluster: replicaCount 3 or 5" -}}
+{{-   end -}}
+{{-   if (default dict .Values.cluster).maintenance -}}
+{{-     fail "cluster.maintenance needs replicaCount 3 or 5" -}}
+{{-   end -}}
+{{-   $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "mortise.name" .) | default dict -}}
+{{-   if contains "/etc/mortise-cluster/cluster.key" (toJson $installed.spec) -}}
+{{-     fail "replicaCount cannot go from a cluster to 1, because a member does not start alone. Follow 'Shrink' in docs/administration/kubernetes.md" -}}
+{{-   end -}}
+{{- end -}}
+{{- with include "mortise.cluster" . | fromYaml -}}
+{{-   if not .existingSecret -}}
+{{-     fail "cluster.existingSecret is missing: run 'mortise cluster key cluster.key' and 'kubectl create secret generic NAME --from-file=cluster.key', and give that name" -}}
+{{-   end -}}
+{{-   if not $.Values.persistence.enabled -}}
+{{-     fail "a cluster needs persistence.enabled: a node must keep its votes and its messages when its pod is replaced" -}}
+{{-   end -}}
+{{-   if $.Values.persistence.existingClaim -}}
+{{-     fail "a cluster cannot use persistence.existingClaim: each pod needs a volume of its own. Install a new release, and restore a backup there" -}}
+{{-   end -}}
+{{-   if semverCompare "<1.28.0-0" $.Capabilities.KubeVersion.Version -}}
+{{-     fail "a cluster needs Kubernetes 1.28 or later, which labels each pod with its ordinal" -}}
+{{-   end -}}
+{{-   $section := default dict $.Values.config.cluster -}}
+{{-   if or $.Values.config.nodeId $section.peers $section.key -}}
+{{-     fail "remove config.nodeId, config.cluster.peers and config.cluster.key: the chart sets them in a cluster" -}}
+{{-   end -}}
+{{-   range $.Values.extraEnv -}}
+{{-     if eq .name "MORTISE_JAVA_OPTS" -}}
+{{-       fail "move MORTISE_JAVA_OPTS from extraEnv to javaOptions: the chart adds options of its own in a cluster" -}}
+{{-     end -}}
+{{-   end -}}
+{{-   range $name, $it := include "mortise.ports" $ | fromYaml -}}
+{{-     range $peerName, $port := include "mortise.peerPorts" $ | fromYaml -}}
+{{-       if or (eq $name $peerName) (eq (int $it.port) (int $port)) -}}
+{{-         fail (printf "the listener %s collides with the port %s (%d): change the listener or cluster.port" $name $peerName (int $port)) -}}
+{{-       end -}}
+{{-     end -}}
 {{-   end -}}
 {{- end -}}
 {{- end -}}

@@ -29,3 +29,18 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
+
+{{- /* Another name, because the members' disruption budget and anti-affinity must not count broker nodes. */ -}}
+{{- define "mortise.brokerSelector" -}}
+app.kubernetes.io/name: mortise-broker
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "mortise.brokerLabels" -}}
+{{- merge (include "mortise.brokerSelector" . | fromYaml) (include "mortise.labels" . | fromYaml) | toYaml -}}
+{{- end -}}
+
+{{- /* The pods that clients reach. */ -}}
+{{- define "mortise.clientSelector" -}}
+{{- include (ternary "mortise.selector" "mortise.brokerSelector" (empty (include "mortise.brokers" .))) . -}}
+{{- end -}}

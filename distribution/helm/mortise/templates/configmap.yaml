@@ -12,3 +12,8 @@ metadata:
 data:
   mortise.yaml: |
     {{- include "mortise.config" . | nindent 4 }}
+  {{- if include "mortise.cluster" . }}
+  dns.properties: |
+    networkaddress.cache.ttl=1
+    networkaddress.cache.negative.ttl=1
+  {{- end }}

@@ -17,7 +17,7 @@ metadata:
   {{- end }}
 spec:
   selector:
-    {{- include "mortise.selector" $ | nindent 4 }}
+    {{- include "mortise.clientSelector" $ | nindent 4 }}
   ports:
     {{- range $name, $it := $ports }}
     - name: {{ $name | quote }}
@@ -32,14 +32,27 @@ metadata:
   namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "mortise.labels" $ | nindent 4 }}
+    {{- if include "mortise.brokers" $ }}
+    # The ServiceMonitor finds the members by this.
+    app.kubernetes.io/component: clients
+    {{- end }}
 spec:
   clusterIP: None
+  {{- if include "mortise.cluster" . }}
+  # A node becomes ready only after the others have reached it.
+  publishNotReadyAddresses: true
+  {{- end }}
   selector:
     {{- include "mortise.selector" $ | nindent 4 }}
   ports:
     {{- range $name, $it := $ports }}
     - name: {{ $name | quote }}
       port: {{ int $it.port }}
+      targetPort: {{ $name | quote }}
+    {{- end }}
+    {{- range $name, $port := include "mortise.peerPorts" . | fromYaml }}
+    - name: {{ $name | quote }}
+      port: {{ int $port }}
       targetPort: {{ $name | quote }}
     {{- end }}
 {{- $external := dict }}
@@ -68,7 +81,7 @@ spec:
   loadBalancerSourceRanges: {{ toJson . }}
   {{- end }}
   selector:
-    {{- include "mortise.selector" $ | nindent 4 }}
+    {{- include "mortise.clientSelector" $ | nindent 4 }}
   ports:
     {{- range $name, $it := $external }}
     - name: {{ $name | quote }}

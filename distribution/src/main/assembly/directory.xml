@@ -39,6 +39,9 @@
                 <include>io.mortise:mortise-connector-jdbc</include>
                 <include>io.mortise:mortise-admin-*</include>
             </includes>
+            <excludes>
+                <exclude>io.mortise:mortise-storage-hdfs</exclude>
+            </excludes>
         </dependencySet>
         <dependencySet>
             <!-- Installed by those who use them: mortise plugin install connector-mongodb. -->
@@ -47,6 +50,7 @@
             <includes>
                 <include>io.mortise:mortise-connector-*</include>
                 <include>io.mortise:mortise-formats</include>
+                <include>io.mortise:mortise-storage-hdfs</include>
             </includes>
             <excludes>
                 <exclude>io.mortise:mortise-connector-jdbc</exclude>
@@ -70,6 +74,10 @@
         <fileSet>
             <directory>${project.build.directory}/licenses</directory>
             <outputDirectory>licenses</outputDirectory>
+        </fileSet>
+        <fileSet>
+            <directory>src/main/schemas</directory>
+            <outputDirectory>schemas</outputDirectory>
         </fileSet>
         <fileSet>
             <directory>src/main/monitoring</directory>

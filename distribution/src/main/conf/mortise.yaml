@@ -13,7 +13,7 @@
 # The id of this node in its cluster. It cannot be changed once the node has data.
 # nodeId: 0
 
-# The roles of this node. Every node must have all three.
+# The roles of this node. All three, or only broker (see docs/broker-nodes.md).
 # roles: [meta, journal, broker]
 
 # The number of threads that serve the connections of each protocol plugin. The default is 2, or 1 on a single core.
@@ -34,6 +34,7 @@ listeners:
 #      clients: conf/clients.crt     # the authorities that issue client certificates. AMQP (EXTERNAL) and Kafka clients
 #                                    # can log in with such a certificate instead of a password
 #      requireClientCertificate: false # true refuses clients without a certificate
+#      login: {user: cn}             # the certificate names the user, who need not be stored; also takes tenant and groups
 #  mqtt-ws:                          # an example of an additional listener: choose a name, and set its protocol
 #    protocol: mqtt
 #    port: 8084
@@ -112,6 +113,13 @@ logs:
 #  compactionCheckSeconds: 15        # the interval between checks for logs to compact
 #  compactionMapBytes: 25165824      # the memory for the keys of a running compaction; at least 1 MB
 
+# An object store for the older records of topics with remote.storage.enable. It also receives backups, which contain
+# the users' credentials. See docs/administration/tiered-storage.md
+remoteStorage:
+#  store: s3                         # or directory or hdfs; by default there is none. Configure its plugin below
+#  cycleSeconds: 600                 # the interval of backups, and of the deletion of unneeded objects
+#  backups: true
+
 # Where the broker keeps persistent sessions that are not in use. Sessions are always stored in internal logs as well,
 # from which this index is rebuilt.
 state:
@@ -174,6 +182,14 @@ plugins:
 #  auth-jwt:                         # JSON Web Tokens as passwords; the plugin runs only if this section is present
 #    keys: https://id.example/jwks   # or file:/etc/mortise/issuer.pem; set `secret` instead for HMAC
 #    audience: mortise
+#  auth-ldap:                        # passwords and groups in a directory; the plugin runs only if this section is present
+#    servers: ldaps://ldap.example.org
+#    bindDn: cn=mortise,dc=example,dc=org
+#    bindPassword: change-me
+#    userBase: ou=people,dc=example,dc=org
+#    groupBase: ou=groups,dc=example,dc=org
+#  auth-http:                        # a service checks passwords; the plugin runs only if this section is present
+#    url: https://auth.example.org/login
 #  protocol-mqtt:
 #    maxPacketBytes: 16777216        # the largest PUBLISH
 #    maxControlBytes: 1048576        # the largest other packet, and the largest properties of a PUBLISH.
@@ -183,6 +199,11 @@ plugins:
 #    responseInformation: "responses/{client_id}" # the prefix of response topics, sent to clients that request it
 #    sharedStrategy: round_robin     # how a shared subscription selects a member; or sticky, hash_clientid, hash_topic
 #    sharedGroupStrategies: "billing=hash_clientid, standby=sticky" # an example of strategies for single groups
+#  storage-s3:                       # an example for remoteStorage.store: s3
+#    endpoint: http://minio:9000
+#    bucket: mortise
+#    accessKeyId: mortise
+#    secretAccessKey: change-me
 #  tracing-otlp:                     # exports spans to OpenTelemetry; the plugin runs only if this section is present.
 #                                    # See docs/administration/tracing.md
 #    endpoint: http://collector:4318

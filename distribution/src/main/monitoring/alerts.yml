@@ -20,7 +20,7 @@ groups:
           summary: "{{ $labels.instance }} is running but not ready"
           description: Run mortise status to see what the broker is waiting for.
       - alert: MortiseAlarm
-        expr: mortise_broker_alarms > 0
+        expr: mortise_broker_alarms{alarm!="source-incomplete"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -196,6 +196,7 @@ groups:
           increase(mortise_session_overtaken_offsets_total[15m]) > 0
           or increase(mortise_queue_overtaken_messages_total[15m]) > 0
           or increase(mortise_partition_overtaken_holds_total[15m]) > 0
+          or increase(mortise_connector_overtaken_offsets_total[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} deleted messages before a session, queue or connector had read them"
@@ -207,6 +208,13 @@ groups:
         annotations:
           summary: "A connector of {{ $labels.instance }} has failed"
           description: Run mortise connector list to find the connector, and mortise connector status NAME to see the cause.
+      - alert: MortiseSourceIncomplete
+        expr: mortise_broker_alarms{alarm="source-incomplete"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The topics of a connector of {{ $labels.instance }} may differ from its tables"
+          description: Run mortise status to see the table and the remedy. Some harmless DDL also raises this alarm.
       - alert: MortiseConnectorLagging
         expr: mortise_connector_lag_records > 1000 and deriv(mortise_connector_lag_records[10m]) >= 0
         for: 15m

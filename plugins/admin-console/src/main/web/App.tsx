@@ -3,9 +3,9 @@
 
 import type { ComponentType } from "preact";
 import { useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { get, request } from "./api/client";
+import { type ApiError, get, request } from "./api/client";
 import { pause, REFRESH_MILLIS, useTask } from "./api/hooks";
-import { loginNotice, me, session } from "./api/session";
+import { confined, loginNotice, me, session } from "./api/session";
 import type { Me } from "./api/types";
 import logo from "./logo.svg";
 import { Audit } from "./pages/Audit";
@@ -19,7 +19,7 @@ import { Bindings, Exchanges, Policies } from "./pages/Exchanges";
 import { Group, Groups } from "./pages/Groups";
 import { Login, linkToken } from "./pages/Login";
 import { NewConnector } from "./pages/ConnectorForm";
-import { Nodes } from "./pages/Nodes";
+import { Nodes, Unavailable } from "./pages/Nodes";
 import { Overview } from "./pages/Overview";
 import { Plugins } from "./pages/Plugins";
 import { Queue, Queues } from "./pages/Queues";
@@ -27,7 +27,8 @@ import { Retained } from "./pages/Retained";
 import { Rules } from "./pages/Rules";
 import { Session, Sessions } from "./pages/Sessions";
 import { Storage } from "./pages/Storage";
-import { showTenant, Tenants } from "./pages/Tenants";
+import { Tenant } from "./pages/Tenant";
+import { changesTenant, showTenant, Tenants } from "./pages/Tenants";
 import { Topic } from "./pages/Topic";
 import { Topics } from "./pages/Topics";
 import { Traces } from "./pages/Traces";
@@ -51,10 +52,12 @@ interface Section {
   item?: ComponentType<{ name: string; tab?: string }>;
   /** Other pages that belong here, `#/OTHER`. */
   others?: Map<string, ComponentType>;
+  /** The pages concern the whole broker, so the users of other tenants than `default` do not get them. */
+  ofBroker?: boolean;
 }
 
 const SECTIONS: Section[] = [
-  { id: "overview", label: "Overview", list: Overview },
+  { id: "overview", label: "Overview", list: Overview, ofBroker: true },
   { id: "topics", label: "Topics", list: Topics, item: Topic },
   {
     id: "clients",
@@ -88,24 +91,26 @@ const SECTIONS: Section[] = [
     list: Connectors,
     item: Connector,
     others: new Map([["new-connector", NewConnector]]),
+    ofBroker: true,
   },
-  { id: "plugins", label: "Plugins", list: Plugins },
+  { id: "plugins", label: "Plugins", list: Plugins, ofBroker: true },
   { id: "users", label: "Users and rules", list: Users, others: new Map([["rules", Rules]]) },
-  { id: "tenants", label: "Tenants", list: Tenants },
-  { id: "nodes", label: "Nodes", list: Nodes },
-  { id: "storage", label: "Disks and alarms", list: Storage },
-  { id: "charts", label: "Charts", list: Charts },
-  { id: "audit", label: "Audit log", list: Audit },
+  { id: "tenants", label: "Tenants", list: Tenants, item: Tenant },
+  { id: "nodes", label: "Nodes", list: Nodes, ofBroker: true },
+  { id: "storage", label: "Disks and alarms", list: Storage, ofBroker: true },
+  { id: "charts", label: "Charts", list: Charts, ofBroker: true },
+  { id: "audit", label: "Audit log", list: Audit, ofBroker: true },
 ];
 
 export function App() {
   const login = useStore(session);
   const user = useStore(me);
   const byLink = linkToken(useStore(route));
-  const [error, setError] = useState("");
+  const [error, setError] = useState<ApiError>();
   useLayoutEffect(() => {
     closeDialog();
     me.set(null);
+    setError(undefined);
   }, [login?.token]);
   // Again now and then: a role may change, and a session may end.
   useTask(
@@ -113,7 +118,7 @@ export function App() {
       while (login && !byLink && !signal.aborted) {
         await get<Me>("/me", {}, signal).then(
           (it) => me.set(it),
-          (failure) => signal.aborted || setError(failure.message),
+          (failure) => signal.aborted || setError(failure),
         );
         await pause(me.value ? 30_000 : REFRESH_MILLIS, signal);
       }
@@ -121,10 +126,11 @@ export function App() {
     [login?.token, byLink],
   );
   if (!login || byLink) return <Login />;
+  if (!user && error?.noActiveNode) return <Unavailable message={error.message} />;
   if (!user)
     return (
       <main class="login">
-        <Problem message={error} />
+        <Problem message={error?.message} />
       </main>
     );
   return <Shell key={login.tenant} user={user} tenant={login.tenant} />;
@@ -134,7 +140,9 @@ function Shell({ user, tenant }: { user: Me; tenant: string }) {
   const { path } = useStore(route);
   const [menu, setMenu] = useState(false);
   const main = useRef<HTMLElement>(null);
-  const section = SECTIONS.find((it) => it.id === (path[0] || "overview") || it.others?.has(path[0]));
+  const sections = SECTIONS.filter((it) => !(it.ofBroker && confined()));
+  const wanted = !path[0] || path[0] === "overview" ? sections[0].id : path[0];
+  const section = sections.find((it) => it.id === wanted || it.others?.has(wanted));
   const page = href(...path.slice(0, 2));
   useLayoutEffect(() => {
     setMenu(false);
@@ -159,7 +167,7 @@ function Shell({ user, tenant }: { user: Me; tenant: string }) {
           </button>
         </div>
         <nav aria-label="Pages">
-          {SECTIONS.map((it) => (
+          {sections.map((it) => (
             <a href={href(it.id)} aria-current={it === section ? "page" : undefined} onClick={() => setMenu(false)}>
               <Icon name={it.id} />
               {it.label}
@@ -231,7 +239,11 @@ function Account({ user, tenant }: { user: Me; tenant: string }) {
       <button class="quiet" aria-label="Log out" title="Log out" onClick={() => attempt(logOut)}>
         <Icon name="logout" />
       </button>
-      <button class="quiet tenant" disabled={!user.owner} onClick={() => openDialog(<ChangeTenant tenant={tenant} />)}>
+      <button
+        class="quiet tenant"
+        disabled={!changesTenant()}
+        onClick={() => openDialog(<ChangeTenant tenant={tenant} />)}
+      >
         Tenant: <Text value={tenant} most={60} />
       </button>
     </div>

@@ -7,14 +7,26 @@
 import { createInterface } from "node:readline";
 import * as actions from "./actions.mjs";
 import { browser, complaints, page } from "./browser.mjs";
+import * as cluster from "./cluster.mjs";
 import * as fleet from "./fleet.mjs";
 import * as hostile from "./hostile.mjs";
 import * as logins from "./logins.mjs";
 import * as messages from "./messages.mjs";
 import * as operations from "./operations.mjs";
+import * as queries from "./queries.mjs";
 import * as walks from "./walks.mjs";
 
-const steps = { ...actions, ...fleet, ...hostile, ...logins, ...messages, ...operations, ...walks };
+const steps = {
+  ...actions,
+  ...cluster,
+  ...fleet,
+  ...hostile,
+  ...logins,
+  ...messages,
+  ...operations,
+  ...queries,
+  ...walks,
+};
 
 for await (const line of createInterface({ input: process.stdin })) {
   const [name, ...words] = line.split(" ").map(decodeURIComponent);

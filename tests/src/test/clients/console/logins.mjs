@@ -32,8 +32,8 @@ async function logOut() {
   await see("Log in to Mortise");
 }
 
-async function logIn(user) {
-  await fill({ User: user, Password: PASSWORD }, main);
+async function logIn(user, password = PASSWORD) {
+  await fill({ User: user, Password: password }, main);
   await page.keyboard.press("Enter");
   await see(user, page.locator(".account"));
 }
@@ -123,6 +123,24 @@ export async function rules() {
   await press("Delete", row("factory/+/temp"));
   await submit("Delete rule", "Deleted the rule");
   await check("Refused:");
+
+  await press("Add rule");
+  await fill({ "Applies to": "Group", Group: "night shift", Operation: "write", Pattern: "factory/line1/#" });
+  await submit("Add", "Added the rule");
+  await check("Refused:");
+  for (const [Groups, verdict] of [
+    ["night shift\nguests", "Group:night shift"],
+    ["", "Refused:"],
+  ]) {
+    await open("users");
+    await press("Change rita");
+    await fill({ Groups });
+    await submit("Save", "Changed user rita");
+    await open("rules");
+    await fill({ User: "rita", Operation: "write", Name: "factory/line1/temp" }, main);
+    await press("Check");
+    await see(verdict, Groups ? main.getByRole("group", { name: "Rules that decide" }) : main);
+  }
 }
 
 export async function roles() {
@@ -179,4 +197,15 @@ export async function theSessionEnds() {
     await logIn("otto");
   });
   await page.getByRole("heading", { name: "Topics" }).waitFor();
+}
+
+/** The browser complains of every request that the broker refuses. */
+export async function aTenantsAdministrator(user, password) {
+  await logOut();
+  await logIn(user, password);
+  const pages = await page.locator("nav[aria-label=Pages] a").evaluateAll((all) => all.map((it) => it.hash.slice(2)));
+  assert.deepEqual(pages.slice(0, 2), ["topics", "clients"]);
+  for (const address of pages) await open(address);
+  await see("shown", row("team"));
+  assert.equal(await row("default").or(button("Create tenant")).count(), 0);
 }

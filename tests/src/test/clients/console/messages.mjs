@@ -183,3 +183,11 @@ export async function pauseTail() {
   await until("the end of the stream", () => streams() === 0);
   assert.notDeepEqual(await values(), []);
 }
+
+export async function coldTopic(topic, value) {
+  await open(`topics/${topic}`);
+  await see(value);
+  await follow("Partitions");
+  await see(/^0 B$/, row("serving").getByRole("cell").nth(5));
+  await see(/^[1-9].*B$/, row("serving").getByRole("cell").nth(6));
+}

@@ -42,23 +42,6 @@ export async function anOpenTransaction() {
   await screenshot("storage");
 }
 
-export async function aClusterInSync(active) {
-  await open("nodes");
-  await see(/^active$/, row(`node ${active}`));
-  for (const id of [0, 1, 2]) await see("in sync", row(`node ${id}`));
-  await see("There is no warning");
-  await accessible();
-}
-
-export async function aNodeIsDown(id) {
-  await see(/^unreachable$/, row(`node ${id}`));
-  await see(/^behind$/, row(`node ${id}`));
-  await see("the cluster tolerates no further failure");
-  await screenshot("nodes");
-  await open("storage");
-  await see("member-down", row(`node ${id} is unreachable`));
-}
-
 /** The topic has one message and its commit marker. */
 export async function aCommittedTransaction() {
   await open("overview");
@@ -170,6 +153,20 @@ export async function tenants() {
   await see("shown", row("acme"));
   await press("Show default");
   await told("Showing tenant default");
+  await press("Create tenant");
+  await fill({ Name: "team" });
+  await submit("Create", "Created tenant team");
+  await see("yes", row("team"));
+  await open("tenants/team");
+  await see("none", row("Partitions"));
+  await press("Change quotas");
+  await fill({ Partitions: "12", "Stored bytes": "2000000" });
+  await submit("Save", "Changed the quotas of team");
+  await see("12", row("Partitions"));
+  await see("2 MB", row("Stored bytes"));
+  await open("tenants");
+  await press("Delete team");
+  await submit("Delete tenant", "Deleted tenant team");
 }
 
 export async function theUsersFileUndoesADeletion(user) {

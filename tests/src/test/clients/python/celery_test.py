@@ -4,6 +4,7 @@
 
 import subprocess
 import sys
+import time
 import unittest
 
 from celery import chain, chord, group
@@ -19,7 +20,13 @@ class Worker(unittest.TestCase):
 
     @classmethod
     def tearDownClass(cls):
-        cls.worker.terminate()
+        # A result arrives before its task ends, and a signal in between can delay the pool's exit.
+        inspect = app.control.inspect(["one@test"], timeout=20)
+        try:
+            while inspect.active()["one@test"]:
+                time.sleep(0.1)
+        finally:
+            cls.worker.terminate()
         cls.worker.wait(20)
 
     def test_results(self):

@@ -120,6 +120,15 @@ tests:
             exp_annotations:
               summary: Group billing of sick is 7k records behind and is not catching up
               description: The group's consumers are missing, stuck or too slow. Delete the group if it is no longer used.
+  # Harmless DDL can raise this alarm, so it must not page.
+  - interval: 1m
+    input_series:
+      - {series: 'mortise_broker_alarms{job="mortise", instance="altered", alarm="source-incomplete"}', values: 1+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="MortiseSourceIncomplete", severity="warning"}', value: 1}
   # A node of a cluster raises each of these alarms for three minutes, one after the other.
   - interval: 1m
     input_series:

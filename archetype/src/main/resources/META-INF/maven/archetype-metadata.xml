@@ -8,7 +8,7 @@
         name="mortise-plugin">
     <requiredProperties>
         <requiredProperty key="kind">
-            <validationRegex>storage|protocol|connector|auth</validationRegex>
+            <validationRegex>storage|object-store|protocol|connector|auth</validationRegex>
         </requiredProperty>
         <requiredProperty key="mortiseVersion">
             <defaultValue>@project.version@</defaultValue>
@@ -30,6 +30,21 @@
         </fileSet>
         <fileSet filtered="true">
             <directory>kinds/storage</directory>
+            <includes>
+                <include>README.md</include>
+            </includes>
+        </fileSet>
+        <fileSet filtered="true" packaged="true">
+            <directory>kinds/object-store/src/main/java</directory>
+        </fileSet>
+        <fileSet filtered="true" packaged="true">
+            <directory>kinds/object-store/src/test/java</directory>
+        </fileSet>
+        <fileSet filtered="true">
+            <directory>kinds/object-store/src/main/resources</directory>
+        </fileSet>
+        <fileSet filtered="true">
+            <directory>kinds/object-store</directory>
             <includes>
                 <include>README.md</include>
             </includes>

@@ -11,8 +11,14 @@ export class ApiError extends Error {
   constructor(
     readonly status: number,
     message: string,
+    readonly reason?: string,
   ) {
     super(message);
+  }
+
+  /** True if a passive node could not relay the request. */
+  get noActiveNode() {
+    return this.reason === "NOT_READY" && this.message.includes("active node");
   }
 }
 
@@ -41,8 +47,7 @@ function parse<T>(text: string): T {
   );
 }
 
-async function send(address: string, init: RequestInit): Promise<Response> {
-  const token = session.value?.token;
+async function send(address: string, init: RequestInit, token = session.value?.token): Promise<Response> {
   const headers = { ...init.headers, ...(token && { Authorization: `Bearer ${token}` }) };
   const response = await fetch(address, { ...init, headers, cache: "no-store" }).catch((error) => {
     throw init.signal?.aborted ? error : new ApiError(0, "The broker does not answer. Is it running?");
@@ -53,11 +58,22 @@ async function send(address: string, init: RequestInit): Promise<Response> {
     loginNotice.set("Your session has ended. Log in again.");
     session.set(null);
   }
-  throw new ApiError(response.status, problem?.message ?? `The request failed with HTTP status ${response.status}.`);
+  throw new ApiError(
+    response.status,
+    problem?.message ?? `The request failed with HTTP status ${response.status}.`,
+    problem?.reason,
+  );
 }
 
 export async function get<T>(resource: string, query?: Query, signal?: AbortSignal): Promise<T> {
   return parse(await (await send(url(resource, query), { signal })).text());
+}
+
+/** Like `get`, with the value of an Authorization header instead of the login session. */
+export async function getAs<T>(authorization: string, resource: string, signal?: AbortSignal): Promise<T> {
+  // Without "omit", the browser would answer a refusal with a password dialog of its own.
+  const init: RequestInit = { signal, credentials: "omit", headers: { Authorization: authorization } };
+  return parse(await (await send(url(resource, { tenant: null }), init, "")).text());
 }
 
 /** A request with a body, which is JSON unless it is a file, that changes nothing on show. */

@@ -13,6 +13,9 @@ export const me = new Store<Me | null>(null);
 /** Why the login page is shown, if not for the first time. */
 export const loginNotice = new Store("");
 
+/** Whether the user belongs to a tenant other than `default`, and so sees nothing of the broker as a whole. */
+export const confined = () => !!me.value && me.value.tenant !== "default";
+
 const RANKS = ["reader", "operator", "administrator"];
 
 /** Whether to offer the actions of a role. A user without one is offered all, and the broker's rules decide. */

@@ -86,6 +86,7 @@ export interface TaskStatus {
   lastError: string;
   written: number;
   rejected: number;
+  counters?: Record<string, number>;
   lastRejected: string[];
   lag: { topic: string; partition: number; position: number; lag: number }[];
 }

@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
+import { useCluster } from "../api/cluster";
 import { useResource, useSettled } from "../api/hooks";
 import { isoTime } from "../text/format";
 import { Search } from "../ui/fields";
-import { Await, Badge, Card, Empty, Page } from "../ui/layout";
+import { Await, Badge, Card, Empty, Note, Page } from "../ui/layout";
 import { Export, PAGE_ROWS, Table, useCursors } from "../ui/tables";
 import { Text, TextOr, Time } from "../ui/Text";
 
@@ -52,6 +53,7 @@ export function Audit() {
     limit: PAGE_ROWS,
     before: cursor,
   });
+  const cluster = useCluster().data;
   const events = loaded.data?.events ?? [];
   const exports = events.length > 0 && (
     <Export
@@ -63,6 +65,12 @@ export function Audit() {
   );
   return (
     <Page title="Audit log" about="Who changed what, newest first." actions={exports}>
+      {cluster?.replication && (
+        <Note>
+          This is the audit log of node {cluster.node.id}, the active node. Changes that were made while another node
+          was active are in the folder <code>audit</code> of that node's data directory.
+        </Note>
+      )}
       <Card>
         <div class="toolbar">
           <Search label="Only this user" value={typed} onChange={setTyped} />

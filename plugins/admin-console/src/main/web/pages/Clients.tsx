@@ -4,7 +4,7 @@
 import type { ComponentChildren, VNode } from "preact";
 import { change, path } from "../api/client";
 import { useResource } from "../api/hooks";
-import { actsAs } from "../api/session";
+import { actsAs, confined } from "../api/session";
 import type { Will } from "../api/types";
 import { go, href, route, setQuery } from "../route";
 import { useStore } from "../store";
@@ -21,6 +21,7 @@ interface Row {
   name: string;
   protocol: string;
   listener: string;
+  node?: number;
   address: string;
   user: string | null;
   tls: boolean;
@@ -52,7 +53,9 @@ interface FrameProps {
 export function ClientsPage({ tab, children, ...page }: FrameProps) {
   return (
     <Page title="Clients" {...page}>
-      <Tabs tabs={TABS.map(([id, label]) => [label, href(id)])} current={TABS.findIndex(([id]) => id === tab)} />
+      {!confined() && (
+        <Tabs tabs={TABS.map(([id, label]) => [label, href(id)])} current={TABS.findIndex(([id]) => id === tab)} />
+      )}
       {children}
     </Page>
   );
@@ -155,6 +158,7 @@ export function Client({ name: id }: { name: string }) {
                       "Listener",
                       <>
                         <Text value={client.listener} /> {client.tls && <Badge>TLS</Badge>}
+                        {client.node !== undefined && ` on broker node ${client.node}`}
                       </>,
                     ],
                     ["Address", <Text value={client.address} />],

@@ -16,7 +16,10 @@ import { inUse, type Schema, SchemaFields } from "../ui/SchemaFields";
 import { Table } from "../ui/tables";
 import { Text } from "../ui/Text";
 import { toast } from "../ui/toasts";
-import { ConnectorTrial } from "./ConnectorTrial";
+import { ConnectorTrial, type Trial } from "./ConnectorTrial";
+import { QueryEditor } from "./QueryEditor";
+
+const QUERY_TRIAL_RECORDS = 100;
 
 interface Kind {
   plugin: string;
@@ -119,9 +122,9 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
   ]);
   const definition = { name: form.name, plugin: kind.plugin, topics, settings: { ...settings, type: kind.type } };
 
-  const validate = async () => {
+  const validate = async (checked: object = definition) => {
     setReached(false);
-    const { errors } = await request<{ errors: Fault[] }>("POST", "/connectors/validate", definition);
+    const { errors } = await request<{ errors: Fault[] }>("POST", "/connectors/validate", checked);
     setFaults(errors);
     if (errors.length) throw new Error(errors.map((it) => `${it.setting}: ${it.message}`).join("\n"));
   };
@@ -134,6 +137,17 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
   const trial = async () => {
     await validate();
     openDialog(<ConnectorTrial address="/connectors/try" definition={definition} />);
+  };
+  const isQuery = kind.plugin === "connector-sql";
+  // A query can be tried before it has a name and an output.
+  const tryQuery = async () => {
+    const draft = {
+      ...definition,
+      name: form.name || "query",
+      settings: { "output.topic": "query-results", ...definition.settings },
+    };
+    await validate(draft);
+    return request<Trial>("POST", "/connectors/try", { ...draft, limit: QUERY_TRIAL_RECORDS });
   };
   const create = async () => {
     await validate();
@@ -172,9 +186,18 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
           </div>
         </div>
       </Card>
+      {isQuery && (
+        <QueryEditor
+          sql={values.sql ?? ""}
+          error={errors.sql}
+          onChange={(sql) => setValues((last) => ({ ...last, sql }))}
+          version={JSON.stringify([topics, settings])}
+          onTry={tryQuery}
+        />
+      )}
       <SchemaFields
         schema={schema}
-        without="type"
+        without={isQuery ? ["type", "sql"] : ["type"]}
         values={values}
         errors={errors}
         onChange={(name, value) => setValues((last) => ({ ...last, [name]: value }))}
@@ -200,7 +223,7 @@ function Form({ kind, schema, existing }: { kind: Kind; schema: Schema; existing
         <button class="primary" aria-disabled={busy}>
           {existing ? "Save" : "Create"}
         </button>
-        {!existing && (
+        {!existing && !isQuery && (
           <button
             type="button"
             aria-disabled={busy}

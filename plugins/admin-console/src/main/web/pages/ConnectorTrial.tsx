@@ -8,7 +8,7 @@ import { Input, TextArea, useForm } from "../ui/fields";
 import { Badge, Note } from "../ui/layout";
 import { Text } from "../ui/Text";
 
-interface Trial {
+export interface Trial {
   notes: string[];
   records: {
     topic: string;

@@ -167,6 +167,9 @@ function Status({ connector: { name, status } }: Props) {
         <Tile label="Written" value={count(status.written)} detail="since its tasks started" />
         <Tile label="Rejected" value={count(status.rejected)} />
         <Tile label="Lag" value={lagOf(status)} />
+        {Object.entries(status.counters ?? {}).map(([counter, value]) => (
+          <Tile label={counter.charAt(0).toUpperCase() + counter.slice(1).replaceAll("_", " ")} value={count(value)} />
+        ))}
       </div>
       <Card title="Tasks">
         <Table

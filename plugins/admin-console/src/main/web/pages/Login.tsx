@@ -1,8 +1,8 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useEffect } from "preact/hooks";
-import { request } from "../api/client";
+import { useEffect, useState } from "preact/hooks";
+import { type ApiError, request } from "../api/client";
 import { loginNotice, session } from "../api/session";
 import logo from "../logo.svg";
 import { href, replaceAddress, type Route, route } from "../route";
@@ -11,6 +11,7 @@ import { useSubmit } from "../ui/dialogs";
 import { Input, useForm } from "../ui/fields";
 import { Card, Note, Problem, Snippet } from "../ui/layout";
 import { Text } from "../ui/Text";
+import { Unavailable } from "./Nodes";
 
 /** The token of a login link, `#token=...`. */
 export function linkToken({ path }: Route): string | undefined {
@@ -28,6 +29,12 @@ export function Login() {
   const notice = useStore(loginNotice);
   const [form, field] = useForm({ user: "", password: "" });
   const { busy, error, submit } = useSubmit();
+  const [unavailable, setUnavailable] = useState("");
+  const logInByPassword = () =>
+    logIn(form).catch((failure: ApiError) => {
+      if (!failure.noActiveNode) throw failure;
+      setUnavailable(failure.message);
+    });
   useEffect(() => {
     document.title = "Log in · Mortise";
     if (token === undefined) return;
@@ -44,6 +51,7 @@ export function Login() {
         </p>
       </main>
     );
+  if (unavailable) return <Unavailable message={unavailable} onRetry={() => setUnavailable("")} />;
   return (
     <main class="login">
       <h1 class="brand">
@@ -56,7 +64,7 @@ export function Login() {
         </Note>
       )}
       <Card>
-        <form class="stack" onSubmit={submit(() => logIn(form))}>
+        <form class="stack" onSubmit={submit(logInByPassword)}>
           <Input label="User" required autocomplete="username" {...field("user")} />
           <Input label="Password" type="password" required autocomplete="current-password" {...field("password")} />
           <Problem message={error} />

@@ -1,31 +1,60 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useResource } from "../api/hooks";
+import { useState } from "preact/hooks";
+import { type ApiError, change, getAs, path } from "../api/client";
+import { type BrokerNode, type Cluster, type Member, type Replication, useCluster } from "../api/cluster";
+import { type Loaded, pause, REFRESH_MILLIS, useTask } from "../api/hooks";
+import { actsAs } from "../api/session";
+import { toBase64 } from "../text/bytes";
 import { count } from "../text/format";
-import { Await, Badge, Card, Empty, Page } from "../ui/layout";
+import { confirm, useSubmit } from "../ui/dialogs";
+import { Input, useForm } from "../ui/fields";
+import { Await, Badge, Card, Empty, Note, Page, Problem } from "../ui/layout";
 import { LocalList } from "../ui/tables";
 import { Text } from "../ui/Text";
 
-interface Member {
-  id: number;
-  address: string;
-  role: "active" | "passive" | "opening" | "copying" | "unreachable";
-  version: string | null;
-  commitIndex: number;
-  inSync: boolean;
-}
-
-interface Replication {
-  active: number;
-  term: number;
-  members: Member[];
-  warnings: string[];
-}
-
 const TONES = { active: "good", passive: "good", opening: "warning", copying: "warning", unreachable: "bad" } as const;
 
-function Members({ active, term, members, warnings }: Replication) {
+function confirmRemoval({ id, address, role }: Member) {
+  confirm(
+    "Remove node",
+    <>
+      <b>Node {id}</b> at <Text value={address} /> leaves the cluster and exits. It can return only with an empty data
+      directory, and the cluster may tolerate fewer failures without it.
+      {role === "active" && " It hands over first, so all clients reconnect and you must log in again."}
+    </>,
+    async () => {
+      const { removed } = await change<{ removed: boolean }>("DELETE", path`/cluster/members/${id}`);
+      return removed ? `Removed node ${id}` : `Node ${id} is leaving`;
+    },
+  );
+}
+
+function BrokerNodes({ nodes }: { nodes: BrokerNode[] }) {
+  const figure = (value: number | null) => (value === null ? "–" : count(value));
+  const state = ({ ready }: BrokerNode) => (ready === null ? "registered" : ready ? "ready" : "not ready");
+  return (
+    <Card title="Broker nodes">
+      <LocalList
+        label="Broker nodes"
+        rows={nodes}
+        rowKey={(it) => String(it.id)}
+        columns={[
+          ["Node", (it) => `broker ${it.id}`],
+          ["State", (it) => <Badge tone={it.ready ? "good" : "warning"}>{state(it)}</Badge>],
+          ["Connections", (it) => figure(it.connections), "number"],
+          ["Relayed", (it) => figure(it.relayedConnections), "number"],
+          ["Sessions", (it) => figure(it.sessions), "number"],
+          ["Version", (it) => <Text value={it.version} />, "minor"],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Members(props: Replication & { removable?: boolean }) {
+  const { active, term, members, brokers = [], warnings, removable = false } = props;
   const newest = members.find((it) => it.id === active)?.commitIndex ?? -1;
   const lag = ({ commitIndex }: Member) =>
     commitIndex < 0 || newest < 0 ? "–" : count(Math.max(0, newest - commitIndex));
@@ -41,14 +70,38 @@ function Members({ active, term, members, warnings }: Replication) {
             ["Address", (it) => <Text value={it.address} />, "name mono minor"],
             ["Role", (it) => <Badge tone={TONES[it.role]}>{it.role}</Badge>],
             [
+              "Membership",
+              ({ membership = "voter" }) => (
+                <Badge tone={membership === "voter" ? "good" : "warning"}>{membership}</Badge>
+              ),
+            ],
+            [
               "Replica",
-              (it) => <Badge tone={it.inSync ? "good" : "warning"}>{it.inSync ? "in sync" : "behind"}</Badge>,
+              (it) =>
+                active < 0 ? (
+                  "–"
+                ) : (
+                  <Badge tone={it.inSync ? "good" : "warning"}>{it.inSync ? "in sync" : "behind"}</Badge>
+                ),
             ],
             ["Entries behind", lag, "number"],
             ["Version", (it) => <Text value={it.version ?? "–"} />, "minor"],
+            removable && [
+              "Action",
+              (it) =>
+                it.membership !== "leaving" && (
+                  <div class="actions">
+                    <button aria-label={`Remove node ${it.id}`} onClick={() => confirmRemoval(it)}>
+                      Remove
+                    </button>
+                  </div>
+                ),
+              "number",
+            ],
           ]}
         />
       </Card>
+      {brokers.length > 0 && <BrokerNodes nodes={brokers} />}
       <Card title="Warnings">
         <LocalList
           label="Warnings"
@@ -61,15 +114,101 @@ function Members({ active, term, members, warnings }: Replication) {
   );
 }
 
+/**
+ * The members as the node that serves this page sees them, while it reaches no active node. Only the active node knows
+ * login sessions, so this asks for credentials. It keeps them in memory while it is shown.
+ */
+function LocalView() {
+  const [form, field] = useForm({ user: "", secret: "" });
+  const [authorization, setAuthorization] = useState("");
+  const [loaded, setLoaded] = useState<Loaded<Cluster>>({});
+  const { busy, error, submit } = useSubmit();
+  const authorize = async () => {
+    const header = form.user
+      ? `Basic ${toBase64(new TextEncoder().encode(`${form.user}:${form.secret}`))}`
+      : `Bearer ${form.secret.trim()}`;
+    setLoaded({ data: await getAs<Cluster>(header, "/cluster") });
+    setAuthorization(header);
+  };
+  useTask(
+    async (signal) => {
+      while (authorization && !signal.aborted) {
+        await pause(REFRESH_MILLIS, signal);
+        await getAs<Cluster>(authorization, "/cluster", signal).then(
+          (data) => setLoaded({ data }),
+          (error: ApiError) => signal.aborted || setLoaded({ error }),
+        );
+      }
+    },
+    [authorization],
+  );
+  if (authorization)
+    return (
+      <Await loaded={loaded}>
+        {({ node, replication }) =>
+          replication ? (
+            <>
+              <Note>This is the cluster as node {node.id} sees it.</Note>
+              <Members {...replication} />
+            </>
+          ) : (
+            <Empty title="This broker is not replicated" />
+          )
+        }
+      </Await>
+    );
+  return (
+    <Card title="The cluster as this node sees it">
+      <form class="stack" onSubmit={submit(authorize)}>
+        <p>Only the active node can check a login. This node accepts a user's password, or its own admin token.</p>
+        <Input
+          label="User name"
+          hint="Leave it empty for the admin token."
+          autocomplete="username"
+          {...field("user")}
+        />
+        <Input
+          label="Password or admin token"
+          type="password"
+          required
+          autocomplete="current-password"
+          {...field("secret")}
+        />
+        <Problem message={error} />
+        <button class="primary" aria-disabled={busy}>
+          Show the members
+        </button>
+      </form>
+    </Card>
+  );
+}
+
+/** Replaces all pages while the broker cannot check a login. */
+export function Unavailable({ message, onRetry }: { message: string; onRetry?: () => void }) {
+  return (
+    <main class="login unavailable">
+      <Page title="Nodes" actions={onRetry && <button onClick={onRetry}>Back to the login</button>}>
+        <Problem message={message} />
+        <LocalView />
+      </Page>
+    </main>
+  );
+}
+
 export function Nodes() {
-  const cluster = useResource<{ replication?: Replication }>("/cluster");
+  const cluster = useCluster();
   return (
     <Page title="Nodes" about="The active node serves the clients. Each of the others keeps a replica of all data.">
       <Await loaded={cluster}>
         {({ replication }) =>
-          replication ? <Members {...replication} /> : <Empty title="This broker is not replicated" />
+          replication ? (
+            <Members {...replication} removable={actsAs("administrator")} />
+          ) : (
+            <Empty title="This broker is not replicated" />
+          )
         }
       </Await>
+      {cluster.error?.noActiveNode && <LocalView />}
     </Page>
   );
 }

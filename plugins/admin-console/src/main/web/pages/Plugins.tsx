@@ -15,6 +15,13 @@ import { Table } from "../ui/tables";
 import { Text, TextOr } from "../ui/Text";
 import { attempt } from "../ui/toasts";
 
+interface NodeState {
+  id: number;
+  version: string | null;
+  state: string;
+  reason: string | null;
+}
+
 interface Plugin {
   id: string;
   kind: string;
@@ -28,6 +35,8 @@ interface Plugin {
   pinned: boolean;
   availableVersion: string | null;
   replacedVersion: string | null;
+  /** Absent on a single node. */
+  nodes?: NodeState[];
 }
 
 interface Plan {
@@ -86,10 +95,18 @@ function versionNote({ availableVersion, replacedVersion }: Plugin): string | nu
 
 export function Plugins() {
   const administrator = actsAs("administrator");
+  const listed = useResource<{ plugins: Plugin[]; offered: string[] }>("/plugins");
+  const inCluster = !!listed.data?.plugins.some((it) => it.nodes);
   return (
     <Page title="Plugins" about="Protocols, storage, logins and connectors come and go while the broker runs.">
       {administrator && <DropZone />}
-      <Await loaded={useResource<{ plugins: Plugin[]; offered: string[] }>("/plugins")}>
+      {inCluster && (
+        <Note>
+          A change applies to all nodes, and a node that is away follows when it returns. Protocols and connectors run
+          only on the active node.
+        </Note>
+      )}
+      <Await loaded={listed}>
         {({ plugins, offered }) => (
           <>
             <Card title="Installed">
@@ -138,6 +155,7 @@ export function Plugins() {
                     "minor",
                   ],
                   ["State", (it) => <State state={it.state} />],
+                  inCluster && ["Nodes", (it) => <NodeStates plugin={it} />, "name"],
                   administrator && ["Actions", (it) => <Actions plugin={it} />, "number"],
                 ]}
               />
@@ -179,6 +197,29 @@ export function Plugins() {
         )}
       </Await>
     </Page>
+  );
+}
+
+/** A plugin's state on each node, with the version and reason where they differ from the active node's. */
+function NodeStates({ plugin }: { plugin: Plugin }) {
+  return (
+    <>
+      {plugin.nodes?.map(({ id, version, state, reason }) => (
+        <div key={id}>
+          node {id} <State state={state} />{" "}
+          {version && version !== plugin.version && (
+            <Badge tone="warning">
+              <Text value={version} />
+            </Badge>
+          )}
+          {reason && reason !== plugin.reason && (
+            <small>
+              <Text value={reason} most={500} />
+            </small>
+          )}
+        </div>
+      ))}
+    </>
   );
 }
 
@@ -315,6 +356,9 @@ function consequence({ id, kind }: Plugin): string {
   );
 }
 
+/** Every node of a cluster needs its engines to apply the Raft log, so they cannot be stopped or removed by force. */
+const isClusterEngine = ({ kind, nodes }: Plugin) => kind === "storage" && !!nodes;
+
 function Actions({ plugin }: { plugin: Plugin }) {
   const { id } = plugin;
   const stop = () =>
@@ -344,9 +388,11 @@ function Actions({ plugin }: { plugin: Plugin }) {
           Upgrade
         </button>
       )}
-      <button aria-label={`${toggle} ${visible(id)}`} onClick={toggle === "Stop" ? stop : start}>
-        {toggle}
-      </button>
+      {!isClusterEngine(plugin) && (
+        <button aria-label={`${toggle} ${visible(id)}`} onClick={toggle === "Stop" ? stop : start}>
+          {toggle}
+        </button>
+      )}
       <button aria-label={`Remove ${visible(id)}`} onClick={() => openDialog(<Remove plugin={plugin} />)}>
         Remove
       </button>
@@ -366,13 +412,15 @@ function Remove({ plugin }: { plugin: Plugin }) {
         <b>
           <Text value={plugin.id} />
         </b>{" "}
-        is stopped and uninstalled. {consequence(plugin)}
+        is stopped and uninstalled{plugin.nodes && " on all nodes"}. {consequence(plugin)}
       </p>
-      <Checkbox
-        label="Also if topics or connectors need it; they wait until it is back"
-        checked={force}
-        onChange={setForce}
-      />
+      {!isClusterEngine(plugin) && (
+        <Checkbox
+          label="Also if topics or connectors need it; they wait until it is back"
+          checked={force}
+          onChange={setForce}
+        />
+      )}
     </FormDialog>
   );
 }

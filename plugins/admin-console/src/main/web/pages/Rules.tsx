@@ -45,6 +45,11 @@ const OPERATIONS = [
   "configure",
 ];
 
+const KINDS: [string, string][] = [
+  ["User", "one user, or everyone"],
+  ["Group", "the members of a group"],
+];
+
 const userOf = (rule: Rule) => rule.principal.replace(/^User:/, "");
 
 const COLUMNS: Column<Rule>[] = [
@@ -168,6 +173,7 @@ function Check() {
 function AddRule({ open }: { open: boolean }) {
   const [form, field] = useForm({
     effect: "allow",
+    kind: "User",
     user: "",
     operation: "all",
     resource: "topic",
@@ -177,11 +183,11 @@ function AddRule({ open }: { open: boolean }) {
   });
   const { warning, prepare } = useEndOfOpenAccess(open);
   const add = async () => {
-    const { user, patternType, host, ...rest } = form;
+    const { kind, user, patternType, host, ...rest } = form;
     await prepare();
     await change("POST", "/rules", {
       ...rest,
-      principal: user.startsWith("User:") ? user : `User:${user}`,
+      principal: user.startsWith(`${kind}:`) ? user : `${kind}:${user}`,
       patternType: patternType || undefined,
       host: host || undefined,
     });
@@ -191,14 +197,20 @@ function AddRule({ open }: { open: boolean }) {
     <FormDialog title="Add rule" action="Add" onSubmit={add}>
       <div class="field-row">
         <Select label="Effect" options={["allow", "deny"]} {...field("effect")} />
-        <Input label="User" required hint="* is everyone, ANONYMOUS a client without a password." {...field("user")} />
+        <Select label="Applies to" options={KINDS} {...field("kind")} />
       </div>
+      <Input
+        label={form.kind}
+        required
+        hint={form.kind === "User" ? "* is everyone, ANONYMOUS a client without a password." : "A group of users."}
+        {...field("user")}
+      />
       <div class="field-row">
         <Select label="Operation" options={["all", ...OPERATIONS]} {...field("operation")} />
         <Select label="Resource" options={[...RESOURCES, ["all", "all that clients use"]]} {...field("resource")} />
       </div>
       <div class="field-row">
-        <Input label="Pattern" required hint="factory, factory/+/temp, or * for all." {...field("pattern")} />
+        <Input label="Pattern" required hint="factory, plant/{user}/#, or * for all." {...field("pattern")} />
         <Select
           label="Pattern type"
           options={[["", "name or MQTT filter"], "literal", "prefix", "filter", "regex"]}

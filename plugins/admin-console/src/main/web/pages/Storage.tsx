@@ -1,6 +1,7 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { type Disk, type Member, useCluster } from "../api/cluster";
 import { useResource } from "../api/hooks";
 import type { Health } from "../api/types";
 import { bytes, count, words } from "../text/format";
@@ -24,9 +25,9 @@ interface Engine {
   logs: number;
 }
 
-const size = (value: number | null) => (value === null ? "–" : bytes(value));
+const size = (value: number | null) => (value === null || value < 0 ? "–" : bytes(value));
 
-function state({ online, full, reason }: Directory) {
+function state({ online, full, reason }: Pick<Directory, "online" | "full" | "reason">) {
   if (online) return <Badge tone={full ? "bad" : "good"}>{full ? "full" : "in service"}</Badge>;
   return (
     <>
@@ -38,7 +39,39 @@ function state({ online, full, reason }: Directory) {
   );
 }
 
+function MemberDisks({ members }: { members: Member[] }) {
+  const rows = members.flatMap<{ member: Member; disk?: Disk }>(
+    (member) => member.resources?.disks.map((disk) => ({ member, disk })) ?? [{ member }],
+  );
+  return (
+    <Card title="Disks of all nodes">
+      <LocalList
+        label="Disks of all nodes"
+        rows={rows}
+        rowKey={(it) => `${it.member.id} ${it.disk?.path}`}
+        columns={[
+          ["Node", (it) => `node ${it.member.id}`],
+          ["Directory", (it) => <Text value={it.disk?.path ?? "–"} />, "name mono"],
+          [
+            "State",
+            ({ member, disk }) =>
+              disk ? (
+                state({ online: !disk.offline, full: disk.full, reason: disk.offline })
+              ) : (
+                <Badge tone="warning">{member.role === "unreachable" ? "unreachable" : "not reported"}</Badge>
+              ),
+          ],
+          ["Disk size", (it) => size(it.disk?.totalBytes ?? null), "number minor"],
+          ["Free", (it) => size(it.disk?.freeBytes ?? null), "number"],
+        ]}
+      />
+    </Card>
+  );
+}
+
 export function Storage() {
+  const cluster = useCluster().data;
+  const ofNode = cluster?.replication ? ` of node ${cluster.node.id}` : "";
   const health = useResource<Health>("/health");
   const storage = useResource<{ directories: Directory[]; engines: Engine[] }>("/storage");
   return (
@@ -46,7 +79,7 @@ export function Storage() {
       title="Disks and alarms"
       about="Conditions that an operator must correct, and the disks that hold the messages."
     >
-      <Card title="Alarms">
+      <Card title={`Alarms${ofNode}`}>
         <Await loaded={health}>
           {({ alarms }) => (
             <LocalList
@@ -61,10 +94,11 @@ export function Storage() {
           )}
         </Await>
       </Card>
+      {cluster?.replication && <MemberDisks members={cluster.replication.members} />}
       <Await loaded={storage}>
         {({ directories, engines }) => (
           <>
-            <Card title="Directories">
+            <Card title={`Directories${ofNode}`}>
               <LocalList
                 label="Directories"
                 rows={directories}
@@ -79,7 +113,7 @@ export function Storage() {
                 ]}
               />
             </Card>
-            <Card title="Storage engines">
+            <Card title={`Storage engines${ofNode}`}>
               <LocalList
                 label="Storage engines"
                 rows={engines}

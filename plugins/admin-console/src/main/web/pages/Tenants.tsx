@@ -1,19 +1,28 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { get } from "../api/client";
-import { me, session } from "../api/session";
+import { change, get, path } from "../api/client";
+import { actsAs, confined, me, session } from "../api/session";
 import { count } from "../text/format";
+import { confirm, FormDialog, openDialog } from "../ui/dialogs";
+import { Input, useForm } from "../ui/fields";
 import { Badge, Page } from "../ui/layout";
+import { NameLink } from "../ui/Name";
 import { RemoteList } from "../ui/tables";
 import { Text } from "../ui/Text";
 import { attempt, toast } from "../ui/toasts";
 
 interface Row {
   name: string;
+  isolated: boolean;
   topics: number;
   users: number;
 }
+
+/** Whether to offer other tenants: to the owner, and to the broker's administrators, who manage their users. */
+export const changesTenant = () => !!me.value?.owner || (me.value?.role === "administrator" && !confined());
+
+export const managesTenants = () => actsAs("administrator") && !confined();
 
 /** Makes all pages show a tenant, unless the broker refuses its name. */
 export async function showTenant(name: string): Promise<string> {
@@ -22,31 +31,82 @@ export async function showTenant(name: string): Promise<string> {
   return `Showing tenant ${name}`;
 }
 
-function action({ name }: Row) {
+const remove = (name: string) =>
+  confirm(
+    "Delete tenant",
+    <>
+      The tenant{" "}
+      <b>
+        <Text value={name} />
+      </b>{" "}
+      is deleted if it is empty.
+    </>,
+    async () => {
+      await change("DELETE", path`/tenants/${name}`);
+      return `Deleted tenant ${name}`;
+    },
+  );
+
+function actions({ name, isolated }: Row) {
   if (name === session.value?.tenant) return <Badge tone="good">shown</Badge>;
   return (
-    me.value?.owner && (
-      <button aria-label={`Show ${name}`} onClick={() => attempt(async () => toast(await showTenant(name)))}>
-        Show
-      </button>
-    )
+    <>
+      {changesTenant() && (
+        <button aria-label={`Show ${name}`} onClick={() => attempt(async () => toast(await showTenant(name)))}>
+          Show
+        </button>
+      )}{" "}
+      {isolated && managesTenants() && (
+        <button aria-label={`Delete ${name}`} onClick={() => remove(name)}>
+          Delete
+        </button>
+      )}
+    </>
   );
 }
 
 export function Tenants() {
   return (
-    <Page title="Tenants" about="Each tenant has its own topics, users and queues. AMQP calls it a virtual host.">
+    <Page
+      title="Tenants"
+      about="Each tenant has its own topics, users and queues. AMQP calls it a virtual host."
+      actions={
+        managesTenants() && (
+          <button class="primary" onClick={() => openDialog(<NewTenant />)}>
+            Create tenant
+          </button>
+        )
+      }
+    >
       <RemoteList<Row>
         name="tenants"
         label="Tenants"
         rowKey={(it) => it.name}
         columns={[
-          ["Tenant", (it) => <Text value={it.name} />, "name"],
+          ["Tenant", (it) => <NameLink section="tenants" name={it.name} />, "name"],
+          ["Isolated", (it) => (it.isolated ? "yes" : "no"), "minor"],
           ["Topics", (it) => count(it.topics), "number"],
           ["Users", (it) => count(it.users), "number"],
-          ["Action", action, "number"],
+          ["Action", actions, "number"],
         ]}
       />
     </Page>
+  );
+}
+
+function NewTenant() {
+  const [{ name }, field] = useForm({ name: "" });
+  const create = async () => {
+    const { changed } = await change<{ changed: boolean }>("PUT", path`/tenants/${name}`, {});
+    return changed ? `Created tenant ${name}` : `Tenant ${name} exists already`;
+  };
+  return (
+    <FormDialog title="Create tenant" action="Create" onSubmit={create}>
+      <p>
+        The tenant is isolated: users of the tenant default need a rule to enter it. That also applies if it is in use
+        already, for example as a virtual host.
+      </p>
+      <Input label="Name" required hint="Up to 64 letters, digits, dots, hyphens and underscores." {...field("name")} />
+    </FormDialog>
   );
 }

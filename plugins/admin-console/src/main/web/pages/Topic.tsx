@@ -37,6 +37,8 @@ interface Details extends TopicRow {
     logStartOffset?: number;
     highWatermark?: number;
     sizeBytes?: number;
+    localBytes?: number;
+    remoteBytes?: number;
   }[];
 }
 
@@ -244,6 +246,8 @@ function Partitions({ topic, changeable }: PartProps) {
           ["First offset", (it) => known(it.logStartOffset), "number"],
           ["Next offset", (it) => known(it.highWatermark), "number"],
           ["Size", (it) => known(it.sizeBytes, bytes), "number"],
+          ["Local", (it) => known(it.localBytes, bytes), "number"],
+          ["Remote", (it) => known(it.remoteBytes || undefined, bytes), "number"],
         ]}
       />
     </Card>

@@ -4,7 +4,7 @@
 import { useState } from "preact/hooks";
 import { change } from "../api/client";
 import { useResource } from "../api/hooks";
-import { actsAs } from "../api/session";
+import { actsAs, confined } from "../api/session";
 import type { Cluster, TopicRow } from "../api/types";
 import { go, href } from "../route";
 import { bytes, count } from "../text/format";
@@ -64,7 +64,7 @@ export function Topics() {
 
 /** Where clients reach a listener. */
 export function useEndpoint(): (listener: string, usualPort: number) => { host: string; port: number } {
-  const endpoints = useResource<Cluster>("/cluster", {}, 0).data?.node.endpoints;
+  const endpoints = useResource<Cluster>(confined() ? null : "/cluster", {}, 0).data?.node.endpoints;
   return (listener, usualPort) => {
     const { host, port } = endpoints?.find((it) => it.listener === listener) ?? { host: "", port: usualPort };
     return { host: ["", "0.0.0.0", "::"].includes(host) ? location.hostname : host, port };

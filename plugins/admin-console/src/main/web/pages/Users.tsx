@@ -10,14 +10,15 @@ import type { Role } from "../api/types";
 import { href } from "../route";
 import { visible } from "../text/visible";
 import { confirm, Dialog, FormDialog, openDialog } from "../ui/dialogs";
-import { Checkbox, Input, Select, useForm } from "../ui/fields";
+import { Checkbox, Input, Select, TextArea, useForm } from "../ui/fields";
 import { Await, Badge, Card, Empty, Note, Page, Snippet, Tabs } from "../ui/layout";
 import { LocalList } from "../ui/tables";
-import { Text } from "../ui/Text";
+import { Text, TextOr } from "../ui/Text";
 
 interface User {
   name: string;
   role: Role | null;
+  groups?: string[];
 }
 
 /** `open`: there is no user or rule, so every client may do everything. */
@@ -29,6 +30,9 @@ const ROLES: [string, string][] = [
   ["operator", "operator: also topics, clients, queues, connectors"],
   ["administrator", "administrator: also users, rules, plugins"],
 ];
+
+/** Groups are edited one on each line, because their names may contain commas. */
+const groupsIn = (text: string) => text.split("\n").filter((it) => it.trim());
 
 export function AccessPage({
   tab,
@@ -124,7 +128,7 @@ export function Users() {
               label="Users"
               rows={users}
               rowKey={(it) => it.name}
-              searchIn={(it) => it.name}
+              searchIn={(it) => [it.name, ...(it.groups ?? [])].join(" ")}
               empty={
                 <Empty title="No users">
                   <p>Create an administrator to log in with a password instead of a link.</p>
@@ -141,6 +145,7 @@ export function Users() {
                   "name",
                 ],
                 ["Role", (it) => (it.role ? <Badge>{it.role}</Badge> : <span class="absent">none</span>)],
+                ["Groups", (it) => <TextOr value={it.groups?.join(", ")} otherwise="none" most={200} />],
                 actsAs("administrator") && ["Actions", actions, "number"],
               ]}
             />
@@ -152,7 +157,7 @@ export function Users() {
 }
 
 function CreateUser({ users, open }: { users: User[]; open: boolean }) {
-  const [form, field] = useForm({ name: "", password: "", role: "" });
+  const [form, field] = useForm({ name: "", password: "", role: "", groups: "" });
   const [generate, setGenerate] = useState(false);
   const { warning, prepare } = useEndOfOpenAccess(open);
   const create = async () => {
@@ -163,6 +168,7 @@ function CreateUser({ users, open }: { users: User[]; open: boolean }) {
     const { secret } = await change<{ secret?: string }>("PUT", path`/users/${form.name}`, {
       ...credential,
       role: form.role || null,
+      groups: form.groups ? groupsIn(form.groups) : undefined,
     });
     if (!secret) return `Created user ${form.name}`;
     openDialog(<Secret name={form.name} secret={secret} />);
@@ -180,6 +186,7 @@ function CreateUser({ users, open }: { users: User[]; open: boolean }) {
       />
       <Checkbox label="Generate a password, as for a device" checked={generate} onChange={setGenerate} />
       <Select label="Role" options={ROLES} {...field("role")} />
+      <TextArea label="Groups" hint="One on each line." rows={2} {...field("groups")} />
       {warning}
     </FormDialog>
   );
@@ -203,23 +210,28 @@ function Secret({ name, secret }: { name: string; secret: string }) {
 }
 
 function ChangeUser({ user }: { user: User }) {
-  const [form, field] = useForm({ password: "", role: (user.role ?? "") as string });
+  const groups = user.groups?.join("\n") ?? "";
+  const [form, field] = useForm({ password: "", role: (user.role ?? "") as string, groups });
+  const groupsChanged = form.groups !== groups;
   const roleChanged = form.role !== (user.role ?? "");
+  const changed = roleChanged || groupsChanged || form.password;
   const save = async () => {
     await change("PUT", path`/users/${user.name}`, {
       password: form.password || undefined,
       role: roleChanged ? form.role || null : undefined,
+      groups: groupsChanged ? groupsIn(form.groups) : undefined,
     });
     return `Changed user ${user.name}`;
   };
   return (
-    <FormDialog title="Change user" action="Save" disabled={!roleChanged && !form.password} onSubmit={save}>
+    <FormDialog title="Change user" action="Save" disabled={!changed} onSubmit={save}>
       <p>
         <b>
           <Text value={user.name} />
         </b>
       </p>
       <Select label="Role" options={ROLES} {...field("role")} />
+      <TextArea label="Groups" hint="One on each line." rows={2} {...field("groups")} />
       <Input
         label="New password"
         type="password"

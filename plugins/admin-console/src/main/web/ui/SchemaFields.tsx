@@ -37,8 +37,8 @@ export function inUse(schema: Schema, name: string, values: Values): boolean {
 
 interface Props {
   schema: Schema;
-  /** A setting that is chosen elsewhere. */
-  without: string;
+  /** The settings that are chosen elsewhere. */
+  without: string[];
   /** All are text, so that `30s`, references to secrets and large numbers reach the broker as typed. */
   values: Values;
   errors: Values;
@@ -53,7 +53,7 @@ export function SchemaFields({ schema, without, values, errors, onChange }: Prop
     ...(schema.allOf ?? []).flatMap((it) => it.then?.required ?? []),
   ]);
   const names = Object.keys(schema.properties)
-    .filter((name) => name !== without && inUse(schema, name, values))
+    .filter((name) => !without.includes(name) && inUse(schema, name, values))
     .sort((a, b) => schema.properties[a]["x-order"] - schema.properties[b]["x-order"]);
   const groupOf = (name: string) => schema.properties[name]["x-group"] ?? "Settings";
   return (

@@ -49,10 +49,10 @@ public final class KafkaPaced {
     /** Prints one line {@code RESULT key=value ...}; fails if a record does not arrive. */
     public static void main(String[] arguments) throws IOException {
         var options = new Options(arguments);
-        new KafkaPaced(options).run(options.number("pid"));
+        new KafkaPaced(options).run(options.text("pid"));
     }
 
-    private void run(long pid) throws IOException {
+    private void run(String pids) throws IOException {
         try (var consumer =
                 new KafkaConsumer<>(
                         Map.<String, Object>of("bootstrap.servers", bootstrap),
@@ -66,9 +66,9 @@ public final class KafkaPaced {
             consumer.endOffsets(partitions).forEach(consumer::seek);
             Thread.ofPlatform().daemon().start(() -> produce(partitions.size()));
             long early = receive(consumer, warmUpRecords).getTotalCount() - warmUpRecords;
-            double before = ProcessUsage.cpuSeconds(pid);
+            double before = ProcessUsage.cpuSeconds(pids);
             Histogram latencies = receive(consumer, records - early);
-            print(latencies, ProcessUsage.cpuSeconds(pid) - before);
+            print(latencies, ProcessUsage.cpuSeconds(pids) - before);
         }
     }
 

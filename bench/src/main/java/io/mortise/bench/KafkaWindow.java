@@ -11,7 +11,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -58,20 +57,17 @@ public final class KafkaWindow {
     /** Runs the benchmark and prints one line of {@code key=value} pairs. */
     public static void main(String[] arguments) throws Exception {
         var options = new Options(arguments);
-        long[] pids =
-                Arrays.stream(options.text("pids").split(",", -1))
-                        .mapToLong(Long::parseLong)
-                        .toArray();
+        String pids = options.text("pids");
         long storedBefore = storedRecords(options);
         var load = new KafkaWindow(options);
         load.send(options.number("warmup"));
-        double cpuBefore = cpuSeconds(pids);
+        double cpuBefore = ProcessUsage.cpuSeconds(pids);
         long before = load.acknowledged.get();
         int seconds = options.number("seconds");
         load.recording = true;
         load.send(seconds);
         long count = load.acknowledged.get() - before;
-        double cpu = cpuSeconds(pids) - cpuBefore;
+        double cpu = ProcessUsage.cpuSeconds(pids) - cpuBefore;
         load.producer.close();
         long stored = storedRecords(options) - storedBefore;
         if (load.failed.get() > 0 || stored != load.acknowledged.get()) {
@@ -103,14 +99,6 @@ public final class KafkaWindow {
             latencies.recordValue(Math.min(System.nanoTime() - sentNanos, LONGEST_NANOS));
         }
         window.release();
-    }
-
-    private static double cpuSeconds(long[] pids) throws Exception {
-        double seconds = 0;
-        for (long pid : pids) {
-            seconds += ProcessUsage.cpuSeconds(pid);
-        }
-        return seconds;
     }
 
     private static long storedRecords(Options options) {

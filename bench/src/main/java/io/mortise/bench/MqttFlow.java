@@ -85,7 +85,7 @@ public final class MqttFlow {
         MqttFlow flow = new MqttFlow(group.next(), options);
         flow.connect(options, group);
         flow.measure(
-                options.number("pid"), options.number("warmup", 15), options.number("seconds", 15));
+                options.text("pid"), options.number("warmup", 15), options.number("seconds", 15));
         DONE.set(true);
         System.out.flush();
         Runtime.getRuntime().halt(0);
@@ -139,19 +139,19 @@ public final class MqttFlow {
                 .syncUninterruptibly();
     }
 
-    private void measure(long pid, int warmupSeconds, int seconds) throws Exception {
+    private void measure(String pids, int warmupSeconds, int seconds) throws Exception {
         loop.submit(this::begin).sync();
         TimeUnit.SECONDS.sleep(warmupSeconds);
         Counts first = loop.submit(() -> counts(true, true)).get();
-        double cpuBefore = ProcessUsage.cpuSeconds(pid);
+        double cpuBefore = ProcessUsage.cpuSeconds(pids);
         double ownBefore = ProcessUsage.cpuSeconds(ProcessHandle.current().pid());
         long begun = System.nanoTime();
         TimeUnit.SECONDS.sleep(seconds);
         Counts last = loop.submit(() -> counts(false, true)).get();
         double elapsed = (System.nanoTime() - begun) / 1e9;
-        double cpu = ProcessUsage.cpuSeconds(pid) - cpuBefore;
+        double cpu = ProcessUsage.cpuSeconds(pids) - cpuBefore;
         double own = ProcessUsage.cpuSeconds(ProcessHandle.current().pid()) - ownBefore;
-        long rss = ProcessUsage.rssMebibytes(pid);
+        long rss = ProcessUsage.rssMebibytes(Long.parseLong(pids.split(",", -1)[0]));
         Counts end = settle();
         long delivered = last.received - first.received;
         System.out.printf(
@@ -182,7 +182,7 @@ public final class MqttFlow {
         publishing = true;
         if (perTick > 0) {
             tickNanos = System.nanoTime();
-            var _ = loop.scheduleAtFixedRate(this::tick, 1, 1, TimeUnit.MILLISECONDS);
+            tick();
             return;
         }
         for (Publisher publisher : publishers) {
@@ -199,6 +199,10 @@ public final class MqttFlow {
                 turn = (turn + 1) % publishers.length;
             }
             tickNanos += TICK_NANOS;
+        }
+        if (publishing) {
+            // A timer of its own would add its offset from the ticks to every latency.
+            var _ = loop.schedule(this::tick, tickNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 

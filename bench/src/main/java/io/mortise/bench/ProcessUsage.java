@@ -24,6 +24,15 @@ final class ProcessUsage {
         return (Long.parseLong(fields[UTIME]) + Long.parseLong(fields[STIME])) / TICKS_PER_SECOND;
     }
 
+    /** Returns the sum for processes whose ids are separated by commas. */
+    static double cpuSeconds(String pids) throws IOException {
+        double seconds = 0;
+        for (String pid : pids.split(",", -1)) {
+            seconds += cpuSeconds(Long.parseLong(pid));
+        }
+        return seconds;
+    }
+
     /** Returns the resident set size of the process, in MiB. */
     static long rssMebibytes(long pid) throws IOException {
         for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {

@@ -59,9 +59,14 @@ final class AclCommands {
         @Option(
                 names = "--user",
                 paramLabel = "NAME",
-                required = true,
                 description = "Whom the rule is for; * for everyone.")
-        private String user = "";
+        private @Nullable String user;
+
+        @Option(
+                names = "--user-group",
+                paramLabel = "NAME",
+                description = "The group of users that the rule is for, instead of --user.")
+        private @Nullable String group;
 
         @Option(
                 names = "--host",
@@ -91,7 +96,10 @@ final class AclCommands {
                                 + " or filter with + or # in it).")
         private @Nullable String patternType;
 
-        @Parameters(paramLabel = "PATTERN", description = "Name, prefix, or MQTT topic filter.")
+        @Parameters(
+                paramLabel = "PATTERN",
+                description =
+                        "Name, prefix, or MQTT topic filter. {user} stands for the user's name.")
         private String pattern = "";
 
         @Override
@@ -100,7 +108,7 @@ final class AclCommands {
                     ControlClient.MAPPER
                             .createObjectNode()
                             .put("effect", deny ? "DENY" : "ALLOW")
-                            .put("principal", user.startsWith("User:") ? user : "User:" + user)
+                            .put("principal", principal())
                             .put("host", host)
                             .put("operation", operation.toUpperCase(Locale.ROOT))
                             .put("resource", resource.toUpperCase(Locale.ROOT))
@@ -120,6 +128,15 @@ final class AclCommands {
                                 "Until now everybody could do everything; from now on clients may"
                                         + " do only what a rule allows.");
             }
+        }
+
+        private String principal() {
+            if (user != null && group == null) {
+                return user.startsWith("User:") ? user : "User:" + user;
+            } else if (group != null && user == null) {
+                return "Group:" + group;
+            }
+            throw CommandFailure.misused("give exactly one of --user and --user-group");
         }
 
         private void said(JsonNode rule) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.nio.file.Files;
@@ -34,13 +35,15 @@ final class BackupCommands {
 
         @Parameters(
                 paramLabel = "FILE|DIR",
-                description = "The file, which must not exist; or a directory to put it in.")
+                description =
+                        "The file, which must not exist; or a directory to put it in. With --url,"
+                                + " the file's absolute path on the broker's machine.")
         private Path place = Path.of("");
 
         @Override
         void run(ControlClient broker) {
-            Path file = place.toAbsolutePath().normalize();
-            if (Files.isDirectory(file)) {
+            Path file = broker.isRemote() ? place : place.toAbsolutePath().normalize();
+            if (!broker.isRemote() && Files.isDirectory(file)) {
                 String cluster = text(broker.get("/cluster"), "clusterId");
                 file =
                         file.resolve(
@@ -72,8 +75,17 @@ final class BackupCommands {
             description = "Checks every checksum and batch of a backup; no broker is needed.")
     @SuppressWarnings("UnusedVariable") // shown by the help
     static final class Verify extends LauncherCommand {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", arity = "0..1")
         private Path file = Path.of("");
+
+        @Option(
+                names = "--remote",
+                description =
+                        "Uses the newest backup in the object store of mortise.yaml, in place of a"
+                                + " file.")
+        private boolean remote;
+
+        @Mixin private LauncherCommand.Directories directories = new LauncherCommand.Directories();
     }
 
     @Command(
@@ -81,8 +93,22 @@ final class BackupCommands {
             description = "Makes a data directory of a backup; no broker may run there.")
     @SuppressWarnings("UnusedVariable") // shown by the help
     static final class Restore extends LauncherCommand {
-        @Parameters(paramLabel = "FILE")
+        @Parameters(paramLabel = "FILE", arity = "0..1")
         private Path file = Path.of("");
+
+        @Option(
+                names = "--remote",
+                description =
+                        "Uses the newest backup in the object store of mortise.yaml, in place of a"
+                                + " file.")
+        private boolean remote;
+
+        @Option(
+                names = "--take-over",
+                description =
+                        "Required with --remote: the restore fences any broker that still uses the"
+                                + " store.")
+        private boolean takeOver;
 
         @Mixin private LauncherCommand.Directories directories = new LauncherCommand.Directories();
     }

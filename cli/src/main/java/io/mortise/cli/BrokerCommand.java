@@ -4,22 +4,32 @@ package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.manifest.client.AdminApi;
+import io.mortise.manifest.client.ApiException;
+import io.mortise.manifest.client.HttpAdminApi;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /** The base class of commands that send requests to the broker. */
 @Command(mixinStandardHelpOptions = true)
 abstract class BrokerCommand implements Callable<Integer> {
+    private static final long POLL_MILLIS = 100;
+
     @Spec private @Nullable CommandSpec spec;
     private @Nullable PrintWriter out;
 
@@ -35,13 +45,42 @@ abstract class BrokerCommand implements Callable<Integer> {
             description = "For what belongs to a tenant: its name, as in 'mortise tenant list'.")
     private @Nullable String tenant;
 
+    @Mixin private RemoteOptions remote = new RemoteOptions();
+
     /** Sends the command's requests and prints the result. */
     abstract void run(ControlClient broker);
 
     @Override
     public final Integer call() {
-        run(new ControlClient(directory(), tenant));
+        try (HttpAdminApi http = remote.open(environment(), data != null, timeout())) {
+            run(
+                    http == null
+                            ? new ControlClient(directory(), tenant)
+                            : new ControlClient(http, tenant));
+        } catch (ApiException failed) {
+            throw CommandFailure.refused(failed);
+        }
+        return exitCode();
+    }
+
+    /** Returns the exit code after {@link #run} has returned normally. */
+    int exitCode() {
         return 0;
+    }
+
+    /**
+     * Returns how long to wait for each response from a URL. By default it is null, for no limit,
+     * because a request such as a backup takes as long as its data requires.
+     */
+    @Nullable Duration timeout() {
+        return null;
+    }
+
+    /** Returns the environment variables. */
+    final Map<String, String> environment() {
+        return spec != null && spec.root().userObject() instanceof Main main
+                ? main.environment()
+                : System.getenv();
     }
 
     /**
@@ -82,9 +121,38 @@ abstract class BrokerCommand implements Callable<Integer> {
         return response;
     }
 
+    /**
+     * Repeats a request until its response meets a condition or the time is over, and returns the
+     * last response. The broker may not have started yet.
+     *
+     * @param seconds the value of {@code --wait}, or null to ask once
+     */
+    static JsonNode poll(
+            ControlClient broker,
+            String path,
+            @Nullable Integer seconds,
+            Predicate<JsonNode> done) {
+        if (seconds != null && seconds < 0) {
+            throw CommandFailure.misused("--wait needs 0 or more seconds");
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds == null ? 0 : seconds);
+        while (System.nanoTime() - deadline < 0) {
+            try {
+                JsonNode response = broker.get(path);
+                if (done.test(response)) {
+                    return response;
+                }
+            } catch (CommandFailure notStartedYet) {
+                // The final attempt below reports the failure.
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+        return broker.get(path);
+    }
+
     /** URL-encodes a path segment or query value. */
     static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+        return AdminApi.encode(text);
     }
 
     /** Returns a JSON member as text, or an empty string if it is absent or null. */
@@ -93,7 +161,7 @@ abstract class BrokerCommand implements Callable<Integer> {
         return value.isNull() || value.isMissingNode() ? "" : value.asText();
     }
 
-    private Path directory() {
+    final Path directory() {
         if (data != null) {
             return data;
         }

@@ -3,6 +3,8 @@
 package io.mortise.cli;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The {@code cluster} commands. */
 @Command(
@@ -11,9 +13,31 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {
             ClusterStatusCommand.class,
+            ClusterRemoveCommand.class,
+            ClusterCommands.Recover.class,
             ClusterKeyCommand.class,
             LocalClusterCommand.class
         })
 final class ClusterCommands {
     private ClusterCommands() {}
+
+    @Command(
+            name = "recover",
+            description = {
+                "Turns a stopped member into a single node, after a majority of the members is"
+                        + " lost.",
+                "Messages that only the other members have are lost, and those must return with"
+                        + " empty data directories."
+            })
+    @SuppressWarnings("UnusedVariable") // shown by the help
+    static final class Recover extends LauncherCommand {
+        @Option(
+                names = "--force",
+                description =
+                        "Recovers. Without it, prints the term and index by which to choose among"
+                                + " the surviving nodes, and exits with 1.")
+        private boolean force;
+
+        @Mixin private LauncherCommand.Directories directories = new LauncherCommand.Directories();
+    }
 }

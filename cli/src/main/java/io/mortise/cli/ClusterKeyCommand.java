@@ -33,7 +33,7 @@ final class ClusterKeyCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "A new file (default: cluster.key in the configuration directory).")
+            description = "The file (default: cluster.key in the configuration directory).")
     private @Nullable Path file;
 
     @Option(
@@ -43,13 +43,23 @@ final class ClusterKeyCommand implements Callable<Integer> {
                     "The configuration directory (default: MORTISE_CONF, or conf beside bin).")
     private @Nullable Path conf;
 
+    @Option(
+            names = "--rotate",
+            description =
+                    "Takes an existing file to the next of the three stages that replace the key.")
+    private boolean rotate;
+
     @Override
     public Integer call() {
         Path directory = configDirectory().toAbsolutePath().normalize();
         Path target =
                 file == null ? directory.resolve("cluster.key") : file.toAbsolutePath().normalize();
-        write(target);
         PrintWriter out = Printable.writer(requireNonNull(spec).commandLine().getOut());
+        if (rotate) {
+            rotate(target, out);
+            return 0;
+        }
+        write(target);
         out.println(
                 "Created " + target + ". Keep it secret: anyone with this file can act as a node.");
         out.println("1. Copy it to the configuration directory of every node.");
@@ -58,6 +68,27 @@ final class ClusterKeyCommand implements Callable<Integer> {
         out.println("     key: " + target.getFileName());
         out.flush();
         return 0;
+    }
+
+    private static void rotate(Path target, PrintWriter out) {
+        ClusterKeyRotation.Stage stage;
+        try {
+            stage = ClusterKeyRotation.advance(target);
+        } catch (NoSuchFileException _) {
+            throw CommandFailure.refused("there is no key file " + target);
+        } catch (AccessDeniedException denied) {
+            throw CommandFailure.refused("no permission for " + denied.getFile());
+        } catch (IOException failure) {
+            throw CommandFailure.refused("cannot replace " + target + ": " + failure.getMessage());
+        }
+        out.println(stage.description() + ".");
+        out.println("1. Copy " + target + " to every node.");
+        out.println(
+                "2. Restart the nodes one at a time, each after 'mortise cluster status --wait'.");
+        if (!stage.last()) {
+            out.println("3. Only then run this command again.");
+        }
+        out.flush();
     }
 
     private static void write(Path target) {

@@ -28,7 +28,7 @@ import java.util.Set;
  * The JDK has no public API that creates certificates, so this class writes the DER itself (RFC
  * 5280, 4.1).
  */
-final class ClusterKeyFile {
+public final class ClusterKeyFile {
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
     private static final int OBJECT_IDENTIFIER = 0x06;
@@ -49,7 +49,12 @@ final class ClusterKeyFile {
      * @throws java.nio.file.FileAlreadyExistsException if the file exists
      */
     static void create(Path file) throws IOException {
-        ByteBuffer content = ByteBuffer.wrap(generate().getBytes(US_ASCII));
+        write(file, generate());
+    }
+
+    /** Like {@link #create}, with the given contents. */
+    static void write(Path file, String text) throws IOException {
+        ByteBuffer content = ByteBuffer.wrap(text.getBytes(US_ASCII));
         FileChannel channel =
                 FileChannel.open(
                         file,
@@ -68,7 +73,8 @@ final class ClusterKeyFile {
         }
     }
 
-    private static String generate() {
+    /** Returns a new key and its certificate. */
+    public static String generate() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));

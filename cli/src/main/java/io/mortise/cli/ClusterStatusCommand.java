@@ -5,7 +5,10 @@ package io.mortise.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code mortise cluster status}. */
 @Command(
@@ -14,32 +17,108 @@ import picocli.CommandLine.Command;
                 "Shows the nodes of the cluster as this node sees them. Exit code 1: no node is"
                         + " active.")
 final class ClusterStatusCommand extends BrokerCommand {
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            arity = "0..1",
+            fallbackValue = "300",
+            description =
+                    "Waits until all nodes vote and are in sync, so that one may be stopped"
+                            + " (default: 300 s). Exit code 1: they are not by then.")
+    private @Nullable Integer waitSeconds;
+
+    @Option(names = "--format", paramLabel = "FORMAT", description = "text (default) or json.")
+    private String format = "text";
+
     @Override
     void run(ControlClient broker) {
-        JsonNode status = broker.get("/cluster").path("replication");
+        if (!format.equals("text") && !format.equals("json")) {
+            throw CommandFailure.misused("--format must be text or json");
+        }
+        JsonNode status =
+                poll(
+                                broker,
+                                "/cluster",
+                                waitSeconds,
+                                it -> !it.has("replication") || isInSync(it.path("replication")))
+                        .path("replication");
         if (status.isMissingNode()) {
             throw CommandFailure.refused(
                     "this broker is a single node: its mortise.yaml has no section 'cluster'");
         }
+        if (format.equals("json")) {
+            plainOut().println(status.toPrettyString());
+            plainOut().flush();
+        } else {
+            print(status);
+        }
+        if (status.path("active").asInt() < 0) {
+            throw CommandFailure.refused("no node is active");
+        }
+        if (waitSeconds != null && !isInSync(status)) {
+            throw CommandFailure.refused("not all nodes are in sync");
+        }
+    }
+
+    private static boolean isInSync(JsonNode status) {
+        return status.path("active").asInt() >= 0
+                && status.path("members")
+                        .valueStream()
+                        .allMatch(it -> it.path("inSync").asBoolean() && isVoter(it));
+    }
+
+    private static boolean isVoter(JsonNode member) {
+        return member.path("membership").asText("voter").equals("voter");
+    }
+
+    private void print(JsonNode status) {
         var table = new Table("NODE", "ADDRESS", "ROLE", "IN SYNC", "COMMITTED", "VERSION");
         for (JsonNode member : status.path("members")) {
             long committed = member.path("commitIndex").asLong();
             table.row(
                     text(member, "id"),
                     text(member, "address"),
-                    text(member, "role"),
+                    text(member, "role")
+                            + (isVoter(member) ? "" : " (" + text(member, "membership") + ")"),
                     member.path("inSync").asBoolean() ? "yes" : "no",
                     committed < 0 ? "" : committed,
                     text(member, "version"));
         }
         table.print(out());
+        printBrokerNodes(status.path("brokers"));
         out().printf(
                         "%nterm %s; this node keeps the Raft log from entry %s%n",
                         text(status, "term"), text(status, "firstIndex"));
+        out().println("feature level " + status.path("featureLevel").asInt(1));
+        for (JsonNode member : status.path("members")) {
+            JsonNode keys = member.path("keys");
+            if (keys.size() > 1) {
+                out().printf(
+                                "node %s presents the key %s and also trusts %s%n",
+                                text(member, "id"), keys.path(0).asText(), keys.path(1).asText());
+            }
+        }
         status.path("warnings").forEach(it -> out().println("warning: " + it.asText()));
         out().flush();
-        if (status.path("active").asInt() < 0) {
-            throw CommandFailure.refused("no node is active");
+    }
+
+    private void printBrokerNodes(JsonNode nodes) {
+        if (nodes.isEmpty()) {
+            return;
         }
+        var table =
+                new Table("BROKER NODE", "STATE", "CONNECTIONS", "RELAYED", "SESSIONS", "VERSION");
+        for (JsonNode node : nodes) {
+            JsonNode ready = node.path("ready");
+            table.row(
+                    text(node, "id"),
+                    ready.isNull() ? "registered" : ready.asBoolean() ? "ready" : "not ready",
+                    text(node, "connections"),
+                    text(node, "relayedConnections"),
+                    text(node, "sessions"),
+                    text(node, "version"));
+        }
+        out().println();
+        table.print(out());
     }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli;
 
+import io.mortise.manifest.client.ApiException;
+
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +23,11 @@ final class CommandFailure extends RuntimeException {
     /** Creates a failure with exit code 1: the broker refused the request or is unreachable. */
     static CommandFailure refused(String message) {
         return new CommandFailure(1, message);
+    }
+
+    /** Like the other method, for a failed request. */
+    static CommandFailure refused(ApiException failed) {
+        return refused(String.valueOf(failed.getMessage()));
     }
 
     /** Creates a failure with exit code 2: the command's arguments or input are invalid. */

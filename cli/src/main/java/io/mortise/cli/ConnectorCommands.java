@@ -209,6 +209,9 @@ final class ConnectorCommands {
                     out().println("%-9s %s".formatted(member.getKey(), member.getValue().asText()));
                 }
             }
+            for (Map.Entry<String, JsonNode> counter : status.path("counters").properties()) {
+                out().println("%-9s %s".formatted(counter.getKey(), counter.getValue().asText()));
+            }
             status.path("lastRejected").forEach(it -> out().println("rejected: " + it.asText()));
             var table = new Table("TOPIC", "PARTITION", "POSITION", "LAG");
             for (JsonNode lag : status.path("lag")) {

@@ -2,51 +2,81 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
+import io.mortise.manifest.client.AdminApi;
+import io.mortise.manifest.client.ApiException;
+import io.mortise.manifest.client.HttpAdminApi;
+
 import org.jspecify.annotations.Nullable;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Sends one HTTP/1.1 request per call over {@code control.sock} in the broker's data directory. */
+/**
+ * Sends a command's requests to the broker, over its control socket or to its URL, and turns
+ * refusals into {@link CommandFailure}s.
+ */
 final class ControlClient {
     static final ObjectMapper MAPPER =
             JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
-    private static final String ROOT = "/api/v1";
 
-    private final Path data;
+    private interface Upload {
+        JsonNode post(String path, InputStream bytes, long length);
+    }
+
+    private final AdminApi api;
+    private final Upload upload;
     private final @Nullable String tenant;
 
     /**
-     * Creates a client.
+     * Creates a client for the broker of a data directory.
      *
      * @param tenant the tenant of every request; null for the default tenant
      */
     ControlClient(Path data, @Nullable String tenant) {
-        this.data = data;
+        var socket = new ControlSocket(data);
+        this.api = socket;
+        this.upload = socket::upload;
         this.tenant = tenant;
     }
 
+    /**
+     * Creates a client for a broker at a URL.
+     *
+     * @param tenant the tenant of every request; null for the caller's
+     */
+    ControlClient(HttpAdminApi http, @Nullable String tenant) {
+        this.api = http;
+        this.upload = http::upload;
+        this.tenant = tenant;
+    }
+
+    /** Returns true if the broker's files may be on another machine. */
+    boolean isRemote() {
+        return api instanceof HttpAdminApi;
+    }
+
+    /** Returns the API without this client's tenant. It throws {@link ApiException}s. */
+    AdminApi api() {
+        return api;
+    }
+
+    @Nullable String tenant() {
+        return tenant;
+    }
+
     JsonNode get(String path) {
-        return request("GET", path, null);
+        return send("GET", path, null);
     }
 
     JsonNode delete(String path) {
-        return request("DELETE", path, null);
+        return send("DELETE", path, null);
     }
 
     /**
@@ -55,92 +85,25 @@ final class ControlClient {
      * @param body the request body, or null for none
      */
     JsonNode send(String method, String path, @Nullable JsonNode body) {
-        return request(method, path, body);
+        try {
+            return api.send(method, inTenant(path), body);
+        } catch (ApiException failed) {
+            throw CommandFailure.refused(failed);
+        }
     }
 
     /** Posts a file's content and returns the response body. */
     JsonNode upload(String path, Path file) {
         try (InputStream bytes = Files.newInputStream(file)) {
-            return exchange("POST", path, bytes, Files.size(file));
+            return upload.post(inTenant(path), bytes, Files.size(file));
         } catch (IOException failed) {
             throw CommandFailure.unreadable(file, failed);
-        }
-    }
-
-    private JsonNode request(String method, String path, @Nullable JsonNode body) {
-        try {
-            byte[] bytes = body == null ? new byte[0] : MAPPER.writeValueAsBytes(body);
-            return exchange(method, path, new java.io.ByteArrayInputStream(bytes), bytes.length);
-        } catch (JsonProcessingException bug) {
-            throw new UncheckedIOException(bug);
-        }
-    }
-
-    private JsonNode exchange(String method, String path, InputStream body, long length) {
-        try (SocketChannel connection = connect()) {
-            OutputStream out = Channels.newOutputStream(connection);
-            String head =
-                    "%s %s%s HTTP/1.1\r\nHost: mortise\r\nContent-Length: %d\r\n\r\n"
-                            .formatted(method, ROOT, inTenant(path), length);
-            out.write(head.getBytes(StandardCharsets.US_ASCII));
-            body.transferTo(out);
-            return answer(new BufferedInputStream(Channels.newInputStream(connection)));
-        } catch (IOException broken) {
-            throw CommandFailure.refused(
-                    "the broker did not answer (" + broken.getMessage() + "): see its log");
+        } catch (ApiException failed) {
+            throw CommandFailure.refused(failed);
         }
     }
 
     private String inTenant(String path) {
-        return tenant == null
-                ? path
-                : path
-                        + (path.contains("?") ? "&" : "?")
-                        + "tenant="
-                        + BrokerCommand.encoded(tenant);
-    }
-
-    private SocketChannel connect() {
-        Path socket = data.resolve("control.sock");
-        try {
-            return SocketChannel.open(UnixDomainSocketAddress.of(socket));
-        } catch (IOException unreachable) {
-            if (Files.exists(socket)
-                    ? !Files.isWritable(socket)
-                    : Files.isDirectory(data) && !Files.isExecutable(data)) {
-                throw CommandFailure.refused(
-                        "no permission to reach the broker on "
-                                + data.toAbsolutePath().normalize()
-                                + ": use sudo, or run as the user that owns this directory");
-            }
-            throw CommandFailure.refused(
-                    "no broker runs on "
-                            + data.toAbsolutePath().normalize()
-                            + ": start it, or name its data directory with --data");
-        }
-    }
-
-    private static JsonNode answer(InputStream in) throws IOException {
-        byte[] response = in.readAllBytes();
-        int end = bodyStart(response);
-        String head = new String(response, 0, end, StandardCharsets.US_ASCII);
-        int status = Integer.parseInt(head.split(" ", 3)[1]);
-        JsonNode body = MAPPER.readTree(response, end, response.length - end);
-        if (status / 100 != 2) {
-            throw CommandFailure.refused(body.path("message").asText("status " + status));
-        }
-        return body;
-    }
-
-    private static int bodyStart(byte[] response) throws IOException {
-        for (int i = 3; i < response.length; i++) {
-            if (response[i] == '\n'
-                    && response[i - 1] == '\r'
-                    && response[i - 2] == '\n'
-                    && response[i - 3] == '\r') {
-                return i + 1;
-            }
-        }
-        throw new IOException("incomplete response");
+        return tenant == null ? path : AdminApi.withParameter(path, "tenant", tenant);
     }
 }

@@ -36,6 +36,7 @@ final class LocalClusterCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 200;
     private static final int RESTART_SECONDS = 10;
     private static final int STOP_SECONDS = 60;
+    private static final int MAX_BROKERS = 20;
 
     /** The exit codes with which a broker refuses to start. */
     private static final List<Integer> REFUSED = List.of(1, 2);
@@ -54,8 +55,14 @@ final class LocalClusterCommand implements Callable<Integer> {
             names = "--port",
             paramLabel = "PORT",
             description =
-                    "The first of 60 consecutive ports on loopback (default: ${DEFAULT-VALUE}).")
+                    "The first port on loopback; each node uses 20 (default: ${DEFAULT-VALUE}).")
     private int firstPort = 19_000;
+
+    @Option(
+            names = "--brokers",
+            paramLabel = "N",
+            description = "Adds broker nodes, which serve clients and store nothing (default: 0).")
+    private int brokers;
 
     /** When each node that has ended is started again, by node id. */
     private final Map<Integer, Long> restartNanos = new HashMap<>();
@@ -65,7 +72,10 @@ final class LocalClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        int lastPort = 65_536 - LocalNode.NODES * LocalNode.PORTS_PER_NODE;
+        if (brokers < 0 || brokers > MAX_BROKERS) {
+            throw CommandFailure.misused("--brokers needs a number from 0 to " + MAX_BROKERS);
+        }
+        int lastPort = 65_536 - (LocalNode.NODES + brokers) * LocalNode.PORTS_PER_NODE;
         if (firstPort < 1 || firstPort > lastPort) {
             throw CommandFailure.misused("--port needs a number from 1 to " + lastPort);
         }
@@ -77,7 +87,7 @@ final class LocalClusterCommand implements Callable<Integer> {
                         .toAbsolutePath()
                         .normalize();
         List<LocalNode> nodes =
-                IntStream.range(0, LocalNode.NODES)
+                IntStream.range(0, LocalNode.NODES + brokers)
                         .mapToObj(id -> new LocalNode(id, folder, firstPort))
                         .toList();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes), "mortise-stop"));
@@ -85,7 +95,12 @@ final class LocalClusterCommand implements Callable<Integer> {
             for (LocalNode node : nodes) {
                 node.configure();
             }
-            print("Starting three nodes in " + folder + " ...");
+            print(
+                    "Starting "
+                            + (brokers == 0 ? "three" : nodes.size())
+                            + " nodes in "
+                            + folder
+                            + " ...");
             for (LocalNode node : nodes) {
                 start(node);
             }
@@ -116,7 +131,13 @@ final class LocalClusterCommand implements Callable<Integer> {
                     return;
                 } else if (!process.isAlive()) {
                     restartLater(node, process.exitValue());
-                } else if (process.pid() != reportedPid && node.serves()) {
+                } else if (node.isMember()
+                        && process.pid() != reportedPid
+                        && node.serves()
+                        && (reportedPid >= 0
+                                || nodes.stream()
+                                        .skip(LocalNode.NODES)
+                                        .allMatch(LocalNode::serves))) {
                     if (reportedPid < 0) {
                         printGuide(nodes);
                     }
@@ -139,15 +160,15 @@ final class LocalClusterCommand implements Callable<Integer> {
                             .findFirst()
                             .orElse("see " + node.log());
             throw CommandFailure.refused(
-                    "node " + node.id() + " cannot run: " + cause.replaceFirst("^mortise: ", ""));
+                    "node " + node.name() + " cannot run: " + cause.replaceFirst("^mortise: ", ""));
         }
         Long due = restartNanos.get(node.id());
         if (due == null && !isStopping()) {
             restartNanos.put(
                     node.id(), System.nanoTime() + TimeUnit.SECONDS.toNanos(RESTART_SECONDS));
             print(
-                    "Node %d has ended, and starts again in %d s."
-                            .formatted(node.id(), RESTART_SECONDS));
+                    "Node %s has ended, and starts again in %d s."
+                            .formatted(node.name(), RESTART_SECONDS));
         } else if (due != null && System.nanoTime() - due >= 0) {
             restartNanos.remove(node.id());
             start(node);
@@ -158,7 +179,7 @@ final class LocalClusterCommand implements Callable<Integer> {
         var table = new Table("NODE", "KAFKA", "MQTT", "AMQP", "ROCKETMQ", "CONSOLE", "LOG");
         for (LocalNode node : nodes) {
             table.row(
-                    node.id(),
+                    node.name(),
                     node.port("kafka"),
                     node.port("mqtt"),
                     node.port("amqp"),
@@ -170,20 +191,27 @@ final class LocalClusterCommand implements Callable<Integer> {
         table.print(out());
         String servers =
                 nodes.stream()
+                        .skip(brokers == 0 ? 0 : LocalNode.NODES)
                         .map(it -> "127.0.0.1:" + it.port("kafka"))
                         .collect(Collectors.joining(","));
         print(
                 """
 
-                Every node accepts connections. Give clients all three addresses, since any may die.
+                Every node accepts connections. Give clients %3$s, since any may die.
                 In a second terminal, write a message:
                   echo hello | kcat -P -b %1$s -t demo
                 Kill the active node, and read the message from the next one:
-                  kcat -C -b %1$s -t demo -e
+                  kcat -C -b %1$s -t demo -e -m 30
+                Errors about the killed node are expected.
                 Look at the cluster from any node that runs:
                   mortise cluster status --data '%2$s'
                 """
-                        .formatted(servers, nodes.getFirst().data()));
+                        .formatted(
+                                servers,
+                                nodes.getFirst().data(),
+                                brokers == 0
+                                        ? "all three addresses"
+                                        : "the addresses of all broker nodes"));
     }
 
     private void stop(List<LocalNode> nodes) {
@@ -192,6 +220,13 @@ final class LocalClusterCommand implements Callable<Integer> {
         }
         List<Process> processes =
                 nodes.stream().map(LocalNode::process).filter(Objects::nonNull).toList();
+        int members = Math.min(LocalNode.NODES, processes.size());
+        // The broker nodes need an active member to end their leases.
+        stopAll(processes.subList(members, processes.size()));
+        stopAll(processes.subList(0, members));
+    }
+
+    private static void stopAll(List<Process> processes) {
         processes.forEach(Process::destroy);
         try {
             for (Process process : processes) {

@@ -46,8 +46,17 @@ final class LocalNode {
      */
     LocalNode(int id, Path clusterFolder, int firstPort) {
         this.id = id;
-        this.folder = clusterFolder.resolve("node" + id);
+        this.folder = clusterFolder.resolve(isMember() ? "node" + id : name());
         this.firstPort = firstPort;
+    }
+
+    boolean isMember() {
+        return id < NODES;
+    }
+
+    /** A broker node gets its id from the cluster, so it is shown by its folder. */
+    String name() {
+        return isMember() ? Integer.toString(id) : "broker" + (id - NODES);
     }
 
     int id() {
@@ -87,7 +96,11 @@ final class LocalNode {
         }
         var text =
                 new StringBuilder(
-                        "nodeId: " + id + "\ncluster:\n  peers: [" + peers + "]\nlisteners:\n");
+                        (isMember()
+                                        ? "nodeId: " + id + "\ncluster:\n  peers: ["
+                                        : "roles: [broker]\ncluster:\n  meta: [")
+                                + peers
+                                + "]\nlisteners:\n");
         for (String listener : LISTENERS) {
             text.append("  ")
                     .append(listener)
@@ -126,11 +139,13 @@ final class LocalNode {
         return process;
     }
 
-    /** Returns true if the node is active and ready. */
+    /** Returns true if the node is ready and, if it is a member, active. */
     boolean serves() {
         try {
             var control = new ControlClient(data(), null);
-            return control.get("/cluster").path("replication").path("active").asInt(-1) == id
+            return (!isMember()
+                            || control.get("/cluster").path("replication").path("active").asInt(-1)
+                                    == id)
                     && control.get("/health").path("ready").asBoolean();
         } catch (CommandFailure down) {
             return false;

@@ -11,11 +11,11 @@ import java.util.Map;
 
 /**
  * The entry point of the command line. The exit code is 0 on success, 1 if the broker refused the
- * request or is unreachable, and 2 for invalid usage.
+ * request or is unreachable, and 2 for invalid usage. Only {@code diff} has the codes of diff(1).
  */
 @Command(
         name = "mortise",
-        description = "Operates a Mortise broker through its data directory.",
+        description = "Operates a Mortise broker through its data directory or its URL.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)
 public final class Main {
@@ -43,21 +43,34 @@ public final class Main {
         COMMANDS.put("transaction", TransactionCommands.class);
         COMMANDS.put("backup", BackupCommands.class);
         COMMANDS.put("storage", StorageCommands.class);
+        COMMANDS.put("remote", RemoteCommands.class);
         COMMANDS.put("plugin", PluginCommands.class);
         COMMANDS.put("topic", TopicCommands.class);
         COMMANDS.put("tenant", TenantCommands.class);
         COMMANDS.put("user", UserCommands.class);
         COMMANDS.put("acl", AclCommands.class);
+        COMMANDS.put("import-mosquitto", MosquittoImportCommand.class);
         COMMANDS.put("audit", AuditCommand.class);
         COMMANDS.put("connector", ConnectorCommands.class);
+        COMMANDS.put("export", ManifestCommands.ExportCommand.class);
+        COMMANDS.put("diff", ManifestCommands.DiffCommand.class);
+        COMMANDS.put("apply", ManifestCommands.ApplyCommand.class);
         COMMANDS.put("train", TrainCommand.class);
     }
 
-    private Main() {}
+    private final Map<String, String> environment;
+
+    private Main(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
+    Map<String, String> environment() {
+        return environment;
+    }
 
     /** Runs one command and ends the process. */
     public static void main(String[] arguments) {
-        System.exit(commandLine(arguments).execute(arguments));
+        System.exit(commandLine(System.getenv(), arguments).execute(arguments));
     }
 
     /**
@@ -66,15 +79,24 @@ public final class Main {
      * @return the exit code
      */
     public static int run(PrintWriter out, PrintWriter err, String... arguments) {
-        return commandLine(arguments).setOut(out).setErr(err).execute(arguments);
+        return run(System.getenv(), out, err, arguments);
+    }
+
+    /** Like the other method, with the variables for a broker's URL, the login and manifests. */
+    public static int run(
+            Map<String, String> environment,
+            PrintWriter out,
+            PrintWriter err,
+            String... arguments) {
+        return commandLine(environment, arguments).setOut(out).setErr(err).execute(arguments);
     }
 
     /**
      * Builds the parser with only the invoked command, if it is known. Building the others would
      * take a fifth of the run time.
      */
-    private static CommandLine commandLine(String... arguments) {
-        var commandLine = new CommandLine(new Main());
+    private static CommandLine commandLine(Map<String, String> environment, String... arguments) {
+        var commandLine = new CommandLine(new Main(environment));
         Class<?> called = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
         if (called == null || called.equals(HelpCommand.class)) {
             COMMANDS.values().forEach(commandLine::addSubcommand);

@@ -50,6 +50,30 @@ final class PluginCommands {
         if (!note.isEmpty()) {
             command.out().println(note);
         }
+        String others = otherNodes(plugin);
+        if (!others.isEmpty()) {
+            command.out().println(others);
+        }
+    }
+
+    /** Names the nodes of a cluster that lack a plugin, cannot run it or have another version. */
+    private static String otherNodes(JsonNode plugin) {
+        return plugin.path("nodes")
+                .valueStream()
+                .filter(
+                        it ->
+                                !it.path("version").equals(plugin.path("version"))
+                                        || (it.hasNonNull("reason")
+                                                && !it.path("reason")
+                                                        .equals(plugin.path("reason"))))
+                .map(
+                        it ->
+                                "node "
+                                        + it.path("id").asInt()
+                                        + ": "
+                                        + it.path(it.hasNonNull("reason") ? "reason" : "version")
+                                                .asText())
+                .collect(Collectors.joining("; "));
     }
 
     @Command(name = "list", description = "Lists plugins with their states.")
@@ -77,7 +101,8 @@ final class PluginCommands {
                             reason.isEmpty() ? text(plugin, "note") : reason,
                             plugin.path("pinned").asBoolean() ? "pinned" : "",
                             available.isEmpty() ? "" : "the newer " + available + " is available",
-                            replaced.isEmpty() ? "" : "replaces the installed " + replaced)
+                            replaced.isEmpty() ? "" : "replaces the installed " + replaced,
+                            otherNodes(plugin))
                     .filter(note -> !note.isEmpty())
                     .collect(Collectors.joining("; "));
         }

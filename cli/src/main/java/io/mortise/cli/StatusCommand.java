@@ -10,13 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** The {@code status} command, which shows the broker's health and listeners. */
 @Command(name = "status", description = "Shows whether the broker serves, and where.")
 final class StatusCommand extends BrokerCommand {
-    private static final long POLL_MILLIS = 100;
 
     @Option(
             names = "--wait",
@@ -30,34 +27,16 @@ final class StatusCommand extends BrokerCommand {
 
     @Override
     void run(ControlClient broker) {
-        JsonNode health = waitSeconds == null ? broker.get("/health") : await(broker, waitSeconds);
+        JsonNode health = poll(broker, "/health", waitSeconds, StatusCommand::hasStarted);
         print(broker, health);
         if (waitSeconds != null && !health.path("ready").asBoolean()) {
             throw CommandFailure.refused("the broker is not ready");
         }
     }
 
-    /**
-     * Polls until the broker is ready, a plugin has failed or the timeout expires, and returns the
-     * last health response. The broker may not have started yet.
-     */
-    private static JsonNode await(ControlClient broker, int seconds) {
-        if (seconds < 0) {
-            throw CommandFailure.misused("--wait needs 0 or more seconds");
-        }
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (System.nanoTime() - deadline < 0) {
-            try {
-                JsonNode health = broker.get("/health");
-                if (health.path("ready").asBoolean() || !health.path("failedPlugins").isEmpty()) {
-                    return health;
-                }
-            } catch (CommandFailure notStartedYet) {
-                // The final attempt below reports the failure.
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
-        }
-        return broker.get("/health");
+    /** Returns true if the broker is ready, or cannot become ready without an operator. */
+    private static boolean hasStarted(JsonNode health) {
+        return health.path("ready").asBoolean() || !health.path("failedPlugins").isEmpty();
     }
 
     private void print(ControlClient broker, JsonNode health) {

@@ -42,7 +42,7 @@ final class StorageCommands {
             return row.path("full").asBoolean() ? "full" : "in service";
         }
 
-        private static String size(JsonNode bytes) {
+        static String size(JsonNode bytes) {
             if (!bytes.isNumber()) {
                 return "-";
             }

@@ -112,7 +112,34 @@ final class TopicCommands {
             printPartitions(topic);
             out().println();
             printGenerations(topic);
+            printTiers(topic);
             printConfigs(topic);
+        }
+
+        private void printTiers(JsonNode topic) {
+            JsonNode partitions = topic.path("partitionDetails");
+            if (topic.path("configsInForce").path("remote.storage.enable").asBoolean()
+                    || partitions
+                            .valueStream()
+                            .anyMatch(it -> it.path("remoteBytes").asLong() > 0)) {
+                var table =
+                        new Table(
+                                "PARTITION",
+                                "LOCAL START",
+                                "REMOTE END",
+                                "LOCAL BYTES",
+                                "REMOTE BYTES");
+                partitions.forEach(
+                        it ->
+                                table.row(
+                                        text(it, "partition"),
+                                        text(it, "localStartOffset"),
+                                        text(it, "remoteEndOffset"),
+                                        text(it, "localBytes"),
+                                        text(it, "remoteBytes")));
+                table.print(out());
+                out().println();
+            }
         }
 
         /**

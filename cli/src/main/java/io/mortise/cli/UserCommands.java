@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
             UserCommands.List.class,
             UserCommands.Put.class,
             UserCommands.Role.class,
+            UserGroupsCommand.class,
             UserCommands.SigningSecret.class,
             UserCommands.Delete.class
         })

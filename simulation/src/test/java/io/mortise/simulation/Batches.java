@@ -40,6 +40,17 @@ final class Batches {
     /** As above, each record with a key of one byte that is drawn, some of them tombstones. */
     static ByteBuf keyed(
             long id, long timestampMillis, int records, int valueBytes, RandomGenerator random) {
+        return keyed(id, timestampMillis, records, valueBytes, random, 0);
+    }
+
+    /** Like the other method, with keys from {@code firstKey} on. */
+    static ByteBuf keyed(
+            long id,
+            long timestampMillis,
+            int records,
+            int valueBytes,
+            RandomGenerator random,
+            int firstKey) {
         ByteBuf target = Unpooled.buffer(BatchHeader.SIZE + records * (valueBytes + 33));
         byte[] bytes = new byte[Long.BYTES + Integer.BYTES + valueBytes];
         ByteBuffer value = ByteBuffer.wrap(bytes).putLong(0, id);
@@ -47,7 +58,7 @@ final class Batches {
         builder.begin(target, 0);
         for (int i = 0; i < records; i++) {
             value.putInt(Long.BYTES, i);
-            byte[] key = {(byte) random.nextInt(KeyedRecords.KEYS)};
+            byte[] key = {(byte) (firstKey + random.nextInt(KeyedRecords.KEYS))};
             ByteBuf body = random.nextInt(5) == 0 ? null : Unpooled.wrappedBuffer(bytes);
             builder.append(timestampMillis, key, 0, 1, body, Unpooled.EMPTY_BUFFER, 0);
         }

@@ -40,10 +40,13 @@ final class ClusterRun {
         COMPACTED_RANGE,
         THINNED_RANGE,
         COPY,
-        QUEUED_MESSAGE
+        REPLACED_DISK,
+        REMOVED_MEMBER,
+        QUEUED_MESSAGE,
+        COLD_READ,
+        DELETED_OBJECT
     }
 
-    private static final int SIZE = 3;
     private static final int STEPS = 500;
     private static final int MAX_SETTLING_TURNS = 200_000;
     private static final long MILLISECOND = 1_000_000;
@@ -65,11 +68,15 @@ final class ClusterRun {
     final Trace trace;
     private final RandomGenerator random;
     private final SimulatedGroup group;
+    private final int size;
+    private final SimulatedMembership membership;
+    private final boolean changesMembers;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<TopicModel> topics = new ArrayList<>();
     private final Map<PartitionModel, PartitionClients> clients = new HashMap<>();
     private final Map<Event, Long> counts = new EnumMap<>(Event.class);
     private final @Nullable QueueClients queue;
+    private final @Nullable SimulatedBucket bucket;
     private @Nullable NodeProcess newestLeader;
 
     /** The first failure in a callback, whose caller would only log it. */
@@ -80,8 +87,9 @@ final class ClusterRun {
 
     ClusterRun(long seed, PlantedDefect defect, boolean fullTrace) {
         this.random = new SplittableRandom(seed);
+        this.size = seed % 5 == 4 ? 5 : 3;
         this.trace = new Trace(fullTrace);
-        this.group = new SimulatedGroup(SIZE, 500L << random.nextInt(8), random);
+        this.group = new SimulatedGroup(size, 500L << random.nextInt(8), random);
         var options =
                 new ReplicationOptions(
                         128 << random.nextInt(6),
@@ -93,12 +101,18 @@ final class ClusterRun {
                         5_000L << random.nextInt(10),
                         2_000,
                         5 * SECOND);
-        var setup = new NodeProcess.Setup(SIZE, options, defect);
-        for (int nodeId = 0; nodeId < SIZE; nodeId++) {
+        this.bucket = seed < 0 ? new SimulatedBucket(random, trace, defect) : null;
+        var setup = new NodeProcess.Setup(size, options, defect, bucket);
+        for (int nodeId = 0; nodeId < size; nodeId++) {
             nodes.add(new SimulatedNode(nodeId, setup, group, nodes, random, trace));
         }
+        this.membership = new SimulatedMembership(this, group, nodes);
+        this.changesMembers = seed % 3 == 2;
         for (int i = 1 + random.nextInt(4); i > 0; i--) {
-            TopicModel.Policy policy = pick(List.of(TopicModel.Policy.values()));
+            TopicModel.Policy policy =
+                    defect == PlantedDefect.MISSED_TOMBSTONE
+                            ? TopicModel.Policy.COMPACTED
+                            : pick(List.of(TopicModel.Policy.values()));
             topics.add(new TopicModel("t" + i, policy, random, trace));
         }
         this.queue = random.nextInt(4) == 0 ? new QueueClients(this, random) : null;
@@ -130,11 +144,18 @@ final class ClusterRun {
         }
         group.setLossy(false);
         nodes.forEach(SimulatedNode::heal);
+        if (bucket != null) {
+            bucket.heal();
+        }
         checkCalmCluster();
         nodes.forEach(it -> it.crash(true));
         checkCalmCluster();
         nodes.forEach(it -> counts.merge(Event.DISK_ERROR, (long) it.diskErrors(), Long::sum));
         nodes.forEach(it -> counts.merge(Event.COPY, (long) it.copies(), Long::sum));
+        if (bucket != null) {
+            Objects.requireNonNull(leader().remote).checkNoOrphans(this::await);
+            counts.put(Event.DELETED_OBJECT, bucket.deletions());
+        }
         nodes.forEach(SimulatedNode::stop);
         throwFailure();
     }
@@ -147,6 +168,9 @@ final class ClusterRun {
 
     private void step() {
         advance(random.nextLong(40 * MILLISECOND));
+        if (bucket != null) {
+            bucket.disturb();
+        }
         int choice = random.nextInt(1_000);
         if (choice < 700) {
             write();
@@ -200,6 +224,9 @@ final class ClusterRun {
                 newestLeader != null && random.nextInt(3) == 0
                         ? nodes.get(newestLeader.nodeId)
                         : pick(nodes);
+        if (changesMembers && random.nextInt(4) == 0) {
+            membership.change(node, random.nextBoolean());
+        }
         int steps = 1 + random.nextInt(25);
         switch (random.nextInt(16)) {
             case 0, 1 -> {
@@ -270,7 +297,8 @@ final class ClusterRun {
 
     private boolean isStable() {
         List<NodeProcess> running = processes();
-        return running.size() == SIZE
+        return running.size() == size
+                && membership.isComplete()
                 && newestLeader != null
                 && newestLeader.isActive()
                 && newestLeader.term() == group.term()
@@ -358,6 +386,9 @@ final class ClusterRun {
             node.clock.advanceNanos(nanos);
             node.nextStep();
         }
+        if (changesMembers && newestLeader != null) {
+            membership.step(newestLeader);
+        }
     }
 
     private void settle() {
@@ -370,11 +401,11 @@ final class ClusterRun {
 
     /** Runs one task of a node or one event of the group. Returns false if there is none. */
     private boolean runOne() {
-        int choices = 2 * SIZE; // the group acts as often as all nodes together
+        int choices = 2 * size; // the group acts as often as all nodes together
         int first = random.nextInt(choices);
         for (int i = 0; i < choices; i++) {
             int choice = (first + i) % choices;
-            if (choice < SIZE ? nodes.get(choice).runOne() : group.step()) {
+            if (choice < size ? nodes.get(choice).runOne() : group.step()) {
                 throwFailure();
                 noticeNewLeader();
                 return true;

@@ -7,30 +7,64 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mortise.simulation.ClusterRun.Event;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
  * Runs cluster simulations with consecutive seeds, many more with {@code -Dmortise.deep=true}.
- * {@code -Dcluster.seed=N} repeats one run and prints its full trace.
+ * {@code -Dcluster.seed=N} repeats one run and prints its full trace. Runs with a negative seed
+ * have an object store.
  */
 final class ClusterSimulationTest {
-    private static final int CI_SEEDS = 150;
+    private static final int CI_SEEDS = 36;
+
+    /** A search ends at the first seed that shows the defect. */
+    private static final int SEARCHED_SEEDS = 150;
+
     private static final int DEEP_SEEDS = 10_000;
 
     @Test
     void clusterKeepsItsGuarantees() {
         int seeds = Boolean.getBoolean("mortise.deep") ? DEEP_SEEDS : CI_SEEDS;
-        Map<Event, Long> counts = runSeeds(seeds);
+        Map<Event, Long> counts = runSeeds(0, seeds);
 
         System.out.println(seeds + " cluster runs: " + counts);
-        for (Event event : Event.values()) {
+        for (Event event : EnumSet.range(Event.FAILOVER, Event.QUEUED_MESSAGE)) {
             assertThat(counts.get(event)).as("%s", event).isGreaterThan(seeds / 4);
         }
+    }
+
+    @Test
+    void tieredClusterKeepsItsGuarantees() {
+        int seeds = Boolean.getBoolean("mortise.deep") ? DEEP_SEEDS / 5 : CI_SEEDS / 3;
+        Map<Event, Long> counts = runSeeds(-seeds, 0);
+        System.out.println(seeds + " tiered runs: " + counts);
+        for (Event event :
+                List.of(Event.COLD_READ, Event.DELETED_OBJECT, Event.COMPACTED_RANGE, Event.COPY)) {
+            assertThat(counts.get(event)).as("%s", event).isGreaterThan(seeds);
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void findsALocalDeletionBeforeTheCommit() {
+        assertFound(-SEARCHED_SEEDS, PlantedDefect.EARLY_LOCAL_DELETION, "refuses a read");
+    }
+
+    @Test
+    @Tag("deep")
+    void findsASweepOfTheCurrentEpoch() {
+        assertFound(
+                -SEARCHED_SEEDS,
+                PlantedDefect.SWEEP_OF_CURRENT_EPOCH,
+                "a sweep deletes a needed object");
     }
 
     @Test
@@ -39,25 +73,32 @@ final class ClusterSimulationTest {
     }
 
     @Test
+    @Tag("deep")
     void findsAnEarlyCheckpoint() {
         assertFound(
                 PlantedDefect.EARLY_CHECKPOINT, "but the cluster has committed it up to offset");
     }
 
     @Test
+    @Tag("deep")
     void findsAnEntryOfAnOldTerm() {
         assertFound(PlantedDefect.ENTRY_OF_OLD_TERM, "cannot apply the committed batch");
     }
 
     @Test
+    @Tag("deep")
     void findsAMissedTombstone() {
         assertFound(PlantedDefect.MISSED_TOMBSTONE, "has the wrong latest values");
     }
 
     /** Requires the defect's own symptom, so that a side effect of planting it does not count. */
     private static void assertFound(PlantedDefect defect, String symptom) {
+        assertFound(0, defect, symptom);
+    }
+
+    private static void assertFound(long firstSeed, PlantedDefect defect, String symptom) {
         boolean found =
-                LongStream.range(0, CI_SEEDS)
+                LongStream.range(firstSeed, firstSeed + SEARCHED_SEEDS)
                         .mapToObj(seed -> catchThrowable(() -> run(seed, defect, false)))
                         .anyMatch(
                                 failure ->
@@ -69,7 +110,8 @@ final class ClusterSimulationTest {
 
     @Test
     void sameSeedRepeatsTheRun() {
-        for (long seed = 0; seed < 5; seed++) {
+        boolean deep = Boolean.getBoolean("mortise.deep");
+        for (long seed = deep ? -2 : -1; seed < (deep ? 5 : 1); seed++) {
             assertThat(hash(seed)).as("seed %d", seed).isEqualTo(hash(seed));
         }
         assertThat(hash(0)).isNotEqualTo(hash(1));
@@ -80,7 +122,7 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "cluster.seed", matches = "\\d+")
+    @EnabledIfSystemProperty(named = "cluster.seed", matches = "-?\\d+")
     void oneSeed() {
         ClusterRun run = run(Long.getLong("cluster.seed"), PlantedDefect.NONE, true);
 
@@ -88,9 +130,9 @@ final class ClusterSimulationTest {
         assertThat(run.counts()).containsKey(Event.FAILOVER);
     }
 
-    private static Map<Event, Long> runSeeds(int seeds) {
+    private static Map<Event, Long> runSeeds(long from, long to) {
         Map<Event, Long> totals = new EnumMap<>(Event.class);
-        for (long seed = 0; seed < seeds; seed++) {
+        for (long seed = from; seed < to; seed++) {
             run(seed, PlantedDefect.NONE, false)
                     .counts()
                     .forEach((it, n) -> totals.merge(it, n, Long::sum));

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
 import java.util.logging.LogRecord;
 import java.util.random.RandomGenerator;
 
@@ -84,7 +85,8 @@ final class History implements World {
     private final Trace trace;
     private final FakeClock clock = new FakeClock();
     private final SimulatedFileLayer disk;
-    private final TopicsHistory topics = new TopicsHistory(this);
+    private final TopicsHistory topics;
+    private final @Nullable SimulatedBucket bucket;
     private final Map<TopicId, User> users = new HashMap<>();
     private final boolean forcesFail;
     private final boolean weakLevels;
@@ -116,7 +118,11 @@ final class History implements World {
         forcesFail = random.nextInt(3) > 0;
         weakLevels = !forcesFail;
         commitsLate = random.nextInt(3) == 0;
-        int damages = random.nextInt(4) == 0 ? MAX_DAMAGES : 0;
+        bucket = seed < 0 ? new SimulatedBucket(random, trace, PlantedDefect.NONE) : null;
+        topics =
+                new TopicsHistory(
+                        this, bucket == null ? Map.of() : SimulatedBucket.topicConfigs(random));
+        int damages = random.nextInt(4) == 0 && bucket == null ? MAX_DAMAGES : 0;
         spoiler =
                 new Spoiler(
                         disk,
@@ -200,7 +206,24 @@ final class History implements World {
             stop();
         }
         checkAll();
+        if (bucket != null) {
+            life().remote().checkNoOrphans(this::await);
+        }
         died();
+    }
+
+    private void await(CompletionStage<?> request) {
+        for (int seconds = 0; !request.toCompletableFuture().isDone(); seconds++) {
+            if (seconds == 300) {
+                throw new Violation("a request never completes");
+            }
+            clock.advanceNanos(SECOND);
+            life().settle();
+        }
+    }
+
+    long deletedObjects() {
+        return bucket == null ? 0 : bucket.deletions();
     }
 
     private Life life() {
@@ -218,6 +241,13 @@ final class History implements World {
     private void step() {
         operations++;
         clock.advanceNanos(random.nextLong(2_000_000));
+        if (bucket != null) {
+            bucket.disturb();
+            clock.advanceNanos(SECOND / 5);
+            for (int turns = random.nextInt(60); turns > 0; turns--) {
+                life().runOne();
+            }
+        }
         operate(random.nextInt(100));
         for (int turns = random.nextInt(8); turns > 0; turns--) {
             life().runOne();
@@ -283,6 +313,9 @@ final class History implements World {
     }
 
     private void calm() {
+        if (bucket != null) {
+            bucket.heal();
+        }
         disk.calm();
         trouble = null;
     }
@@ -459,7 +492,7 @@ final class History implements World {
             }
             try {
                 lives++;
-                life = new Life(disk, clock, random, LOOPS, commitsLate);
+                life = new Life(disk, clock, random, LOOPS, commitsLate, bucket);
                 topics.started(life().topics);
                 trace("started", lives, tries, "broker");
                 return;

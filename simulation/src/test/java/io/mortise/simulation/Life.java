@@ -15,6 +15,7 @@ import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.TopicLogs;
 import io.mortise.kernel.topic.TopicPolicy;
 import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.protocol.ClientSupervision.Client;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.Scheduler;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -67,6 +69,7 @@ final class Life {
     private final List<Mount> mounts = new ArrayList<>();
     private @Nullable LogHost host;
     private boolean over;
+    private SimulatedBucket.@Nullable Client remote;
 
     /** Creates a log host. */
     private interface Hosting {
@@ -91,7 +94,8 @@ final class Life {
             FakeClock clock,
             RandomGenerator random,
             int loopCount,
-            boolean commitsLate)
+            boolean commitsLate,
+            @Nullable SimulatedBucket bucket)
             throws IOException {
         this.random = random;
         this.scheduler = new SeededScheduler(clock, random);
@@ -125,7 +129,15 @@ final class Life {
                             new SegmentStorageProvider(),
                             new TestStorageContext(
                                     engine, SEGMENT_SETTINGS, clock, scheduler, random, metrics));
+            remote =
+                    bucket == null
+                            ? null
+                            : bucket.new Client(metadata, logs.logs(), clock, scheduler);
             topics = new BrokerTopics(metadata, TopicPolicy.DEFAULT, logs, logs, 1, random);
+            if (remote != null) {
+                topics.allowTieringUnless(() -> null);
+                remote.activate();
+            }
         } catch (IOException | RuntimeException e) {
             die();
             throw e;
@@ -140,6 +152,10 @@ final class Life {
 
     Loop loop(int index) {
         return loops[index % loops.length];
+    }
+
+    SimulatedBucket.Client remote() {
+        return Objects.requireNonNull(remote);
     }
 
     boolean isOver() {
@@ -226,6 +242,9 @@ final class Life {
     }
 
     private void closeLogs() {
+        if (remote != null) {
+            remote.close();
+        }
         LogHost logs = host;
         if (logs == null) {
             return;

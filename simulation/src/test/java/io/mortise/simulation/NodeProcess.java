@@ -10,6 +10,7 @@ import io.mortise.kernel.cluster.replication.ReplicationOptions;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.directory.Directories;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.partition.LogHost;
@@ -19,6 +20,7 @@ import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.TopicLogs;
 import io.mortise.kernel.topic.TopicPolicy;
+import io.mortise.spi.protocol.ClientSupervision.Client;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.storage.StorageContext;
 import io.mortise.spi.storage.StorageEngine;
@@ -59,15 +61,21 @@ final class NodeProcess {
             Map.of("maxBytes", "100000000", "whenFull", "refuse");
 
     /** The parts of a simulated run that are the same for all its nodes. */
-    record Setup(int size, ReplicationOptions options, PlantedDefect defect) {}
+    record Setup(
+            int size,
+            ReplicationOptions options,
+            PlantedDefect defect,
+            @Nullable SimulatedBucket bucket) {}
 
     final int nodeId;
     final FakeClock clock;
     final TestMetrics metrics = new TestMetrics();
     final Loop loop = new Loop();
     final Replicator replicator;
+    final GroupLog groupLog;
     final LogHost logs;
     final BrokerTopics topics;
+    final SimulatedBucket.@Nullable Client remote;
 
     private final RandomGenerator random;
     private final SeededScheduler scheduler;
@@ -94,6 +102,7 @@ final class NodeProcess {
             ReplicaCopy.Sources sources)
             throws IOException {
         this.nodeId = nodeId;
+        this.groupLog = groupLog;
         this.clock = clock;
         this.random = random;
         this.scheduler = new SeededScheduler(clock, random);
@@ -134,6 +143,11 @@ final class NodeProcess {
                 secondEngine,
                 Life.SEGMENT_SETTINGS);
         register(new MemoryStorageProvider(), engine, MEMORY_SETTINGS);
+        SimulatedBucket bucket = setup.bucket();
+        this.remote =
+                bucket == null
+                        ? null
+                        : bucket.new Client(replicator.metadata(), logs, clock, scheduler);
         this.topics =
                 new BrokerTopics(
                         replicator.metadata(),
@@ -141,7 +155,7 @@ final class NodeProcess {
                         topicLogs,
                         topicLogs,
                         nodeId,
-                        setup.size(),
+                        setup::size,
                         random);
         CompletableFuture.allOf(
                         topics.all().stream()
@@ -178,7 +192,7 @@ final class NodeProcess {
 
     private void join(GroupLog groupLog, ReplicaCopy.Sources sources) {
         if (replicator.isCopying()) {
-            replicator.copy(sources);
+            replicator.copy(sources, groupLog);
             return;
         }
         try {
@@ -191,6 +205,11 @@ final class NodeProcess {
 
     private void activate(long electedTerm) {
         logs.promote();
+        if (remote != null) {
+            replicator.metadata().raiseFeatureLevel(FeatureLevel.LATEST);
+            topics.allowTieringUnless(() -> null);
+            remote.activate();
+        }
         var created =
                 new DeliveryServices(
                         topics,
@@ -288,6 +307,9 @@ final class NodeProcess {
     /** Leaves the group and closes the logs, which writes their committed batches. */
     void close() {
         closed = true;
+        if (remote != null) {
+            remote.close();
+        }
         try {
             replicator.close();
             closeLogs();

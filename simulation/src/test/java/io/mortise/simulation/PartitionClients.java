@@ -98,8 +98,15 @@ final class PartitionClients {
         int records = 1 + random.nextInt(3);
         int valueBytes = random.nextInt(10) == 0 ? 2_000 : random.nextInt(200);
         long now = node.clock.wallMillis();
+        // The keys move on, or a later value would hide one that has outlived its tombstone.
         return model.isCompacted()
-                ? Batches.keyed(run.nextId(), now, records, valueBytes, random)
+                ? Batches.keyed(
+                        run.nextId(),
+                        now,
+                        records,
+                        valueBytes,
+                        random,
+                        (int) (model.committedEnd() / 6 % 100))
                 : Batches.of(run.nextId(), now, records, valueBytes);
     }
 

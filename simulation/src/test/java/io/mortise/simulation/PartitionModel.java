@@ -206,11 +206,12 @@ final class PartitionModel {
     }
 
     /** Checks that a replica may lack the records in a range, which a read has skipped. */
-    void checkSkipped(long from, long to) {
+    void checkSkipped(long from, long to, long localStart) {
         for (long offset = Math.max(from, volatileEnd); offset < to; offset++) {
             Placed placed = log.floorEntry(offset).getValue();
             require(
                     thinned.contains(placed.base())
+                            || (offset < localStart && outcome(placed) == Kind.ABORT)
                             || (isCompacted() && isObsolete(placed, offset)),
                     "a replica lacks a committed record",
                     offset);

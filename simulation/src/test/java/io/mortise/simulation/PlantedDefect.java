@@ -4,8 +4,14 @@ package io.mortise.simulation;
 
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.group.LocalLogStatus;
+import io.mortise.kernel.cluster.group.MemberId;
+import io.mortise.kernel.cluster.group.Voters;
+import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.StorageEngine;
 import io.mortise.spi.storage.StorageEngineProvider;
+import io.mortise.spi.tiered.RemoteLog;
+import io.mortise.spi.tiered.Tier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +21,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** A defect that the cluster simulation must find. Each wraps a dependency of the real code. */
@@ -59,7 +67,54 @@ enum PlantedDefect {
             // trusted.
             return response[0] == 0 ? ByteBuffer.wrap(response).putLong(1, 0).array() : response;
         }
+    },
+
+    /** The engine deletes local records that no committed root has. */
+    EARLY_LOCAL_DELETION {
+        @Override
+        StorageEngineProvider wrap(StorageEngineProvider provider) {
+            return intercept(
+                    StorageEngineProvider.class,
+                    provider,
+                    "open",
+                    engine ->
+                            intercept(
+                                    StorageEngine.class,
+                                    (StorageEngine) engine,
+                                    "openLog",
+                                    log -> deletingAll((LogStorage) log)));
+        }
+    },
+
+    /** Objects are named with the previous epoch, so a sweep takes those of the current one. */
+    SWEEP_OF_CURRENT_EPOCH {
+        @Override
+        Tier wrap(Tier tier) {
+            return intercept(Tier.class, tier, "log", log -> withPreviousEpoch((RemoteLog) log));
+        }
     };
+
+    private static LogStorage deletingAll(LogStorage log) {
+        return proxy(
+                LogStorage.class,
+                log,
+                (_, method, arguments) ->
+                        method.getName().equals("advanceStart")
+                                ? method.invoke(log, log.endOffset())
+                                : method.invoke(log, arguments));
+    }
+
+    private static RemoteLog withPreviousEpoch(RemoteLog log) {
+        return proxy(
+                RemoteLog.class,
+                log,
+                (_, method, arguments) -> {
+                    if (method.getName().equals("replace")) {
+                        arguments[3] = (long) arguments[3] - 1;
+                    }
+                    return method.invoke(log, arguments);
+                });
+    }
 
     byte[] changeCopyResponse(byte[] response) {
         return response;
@@ -67,6 +122,10 @@ enum PlantedDefect {
 
     GroupLog wrap(GroupLog log) {
         return log;
+    }
+
+    Tier wrap(Tier tier) {
+        return tier;
     }
 
     StorageEngineProvider wrap(StorageEngineProvider provider) {
@@ -123,9 +182,10 @@ enum PlantedDefect {
         }
 
         @Override
-        public void start(Position applied, Listener target) throws IOException {
+        public void start(Position applied, Set<MemberId> voters, Listener target)
+                throws IOException {
             listener = target;
-            log.start(applied, this);
+            log.start(applied, voters, this);
         }
 
         @Override
@@ -139,8 +199,33 @@ enum PlantedDefect {
         }
 
         @Override
+        public Voters voters() {
+            return log.voters();
+        }
+
+        @Override
+        public CompletionStage<Void> changeVoters(Set<MemberId> expected, Set<MemberId> next) {
+            return log.changeVoters(expected, next);
+        }
+
+        @Override
+        public void votersCommitted(Set<MemberId> voters) {
+            Objects.requireNonNull(listener).votersCommitted(voters);
+        }
+
+        @Override
         public void transferLeadership() {
             log.transferLeadership();
+        }
+
+        @Override
+        public LocalLogStatus localStatus() {
+            return log.localStatus();
+        }
+
+        @Override
+        public boolean hasLease() {
+            return log.hasLease();
         }
 
         @Override
@@ -183,9 +268,10 @@ enum PlantedDefect {
         }
 
         @Override
-        public void start(Position applied, Listener target) throws IOException {
+        public void start(Position applied, Set<MemberId> voters, Listener target)
+                throws IOException {
             lastIndex = applied.index();
-            super.start(applied, target);
+            super.start(applied, voters, target);
         }
 
         @Override

@@ -257,7 +257,7 @@ final class QueueHistory {
         disk.calm();
         lives++;
         try {
-            life = new Life(disk, clock, random, LOOPS, commitsLate);
+            life = new Life(disk, clock, random, LOOPS, commitsLate, null);
             postings = new Mount(disk, "data/postings");
         } catch (IOException e) {
             throw new Violation("the broker does not start on a calm disk: " + e);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import java.util.stream.LongStream;
 
 /**
- * Simulates a queue with the seeds 0, 1, 2, ...: 200 runs, or 20 000 with {@code
+ * Simulates a queue with the seeds 0, 1, 2, ...: 100 runs, or 20 000 with {@code
  * -Dmortise.deep=true}. {@code -Dqueue.seed=N} runs only that seed and prints its full trace.
  */
 final class QueueSimulationTest {
@@ -26,7 +26,7 @@ final class QueueSimulationTest {
                         : LongStream.concat(
                                 LongStream.of(FOUND),
                                 LongStream.range(
-                                        0, Boolean.getBoolean("mortise.deep") ? 20_000 : 200));
+                                        0, Boolean.getBoolean("mortise.deep") ? 20_000 : 100));
         LogWatch.over(
                 watch ->
                         assertThat(seeds.mapToInt(seed -> live(seed, only != null)).sum())

@@ -56,6 +56,9 @@ final class ReplicaReader {
             return true;
         }
         reading = true;
+        if (position < replica.localStartOffset()) {
+            run.count(ClusterRun.Event.COLD_READ);
+        }
         replica.read(
                 position,
                 maxBytes,
@@ -127,7 +130,7 @@ final class ReplicaReader {
     private void skipTo(long offset) {
         long from = Math.max(position, replica.logStartOffset());
         if (offset > from) {
-            model.checkSkipped(from, offset);
+            model.checkSkipped(from, offset, replica.localStartOffset());
             if (offset > model.volatileEnd()) {
                 run.count(
                         model.isCompacted()
@@ -172,10 +175,10 @@ final class ReplicaReader {
 
     /** Filters the batches as a Kafka consumer with {@code read_committed} does. */
     private void checkAbortedTransactions(long start) {
+        // A follower forgets the transactions of the cold part at the latest when it is elected.
+        long from = node.isActive() ? replica.logStartOffset() : replica.localStartOffset();
         List<AbortedTransaction> pending =
-                new ArrayList<>(
-                        replica.abortedTransactions(
-                                replica.logStartOffset(), replica.highWatermark()));
+                new ArrayList<>(replica.abortedTransactions(from, replica.highWatermark()));
         pending.sort(Comparator.comparingLong(AbortedTransaction::firstOffset));
         Set<Long> aborting = new HashSet<>();
         for (Placed placed : servedBatches) {
@@ -186,7 +189,7 @@ final class ReplicaReader {
             if (batch.kind == Kind.ABORT) {
                 aborting.remove(batch.producerId);
             } else if (batch.kind == Kind.TRANSACTIONAL
-                    && placed.base() >= start
+                    && placed.base() >= Math.max(start, from)
                     && !servedRecords.subMap(placed.base(), placed.end()).isEmpty()) {
                 model.require(
                         aborting.contains(batch.producerId)

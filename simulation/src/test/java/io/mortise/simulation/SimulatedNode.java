@@ -49,7 +49,7 @@ final class SimulatedNode {
     private final SimulatedGroup group;
     private final RandomGenerator random;
     private final Trace trace;
-    private final SimulatedFileLayer disk;
+    private SimulatedFileLayer disk;
     private final List<SimulatedNode> cluster;
     private ReplicaFaults faults = new ReplicaFaults();
     private int copies;
@@ -208,7 +208,8 @@ final class SimulatedNode {
                             || reason.contains("for the local logs")
                             || reason.contains("its copy cannot be stored");
             if (reason.contains("but the cluster has committed it")
-                    || reason.contains("is damaged")) {
+                    || reason.contains("is damaged")
+                    || reason.contains("its metadata is missing")) {
                 throw new Violation(this + " has lost records: " + reason);
             }
             copies += reason.equals(NodeProcess.COPIED) ? 1 : 0;
@@ -239,6 +240,15 @@ final class SimulatedNode {
             disk.killProcess();
         }
         kill();
+    }
+
+    /** Ends the process, and replaces the disk with an empty one. */
+    void emptyDisk() {
+        crash(true);
+        heal();
+        trace.note("empty disk", 0, 0, this);
+        disk = new SimulatedFileLayer(random.nextLong()).slow(clock, MAX_DISK_DELAY_NANOS);
+        group.emptyDisk(nodeId);
     }
 
     /** Ends the process without any further access to the disk, and releases its memory. */

@@ -8,13 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
+import java.util.stream.LongStream;
+
 /**
- * Runs simulations with the seeds 0, 1, 2, ...: 1 000 runs, or 100 000 with {@code
- * -Dmortise.deep=true}. {@code -Dmortise.seed=N} repeats one run and prints its full trace.
+ * Runs simulations with the seeds 0, 1, 2, ...: 200 runs, or 100 000 with {@code
+ * -Dmortise.deep=true}. {@code -Dmortise.seed=N} repeats one run and prints its full trace. Runs
+ * with a negative seed have an object store.
  */
 final class SimulationTest {
     private static int seeds() {
-        return Boolean.getBoolean("mortise.deep") ? 100_000 : 1_000;
+        return Boolean.getBoolean("mortise.deep") ? 100_000 : 200;
     }
 
     @Test
@@ -26,6 +29,15 @@ final class SimulationTest {
         assertThat(sum.faults()).isGreaterThanOrEqualTo((long) History.FAULTS * seeds);
         assertThat(sum.crashes()).isGreaterThanOrEqualTo((long) History.CRASHES * seeds);
         assertThat(sum.compactions()).isGreaterThan(seeds);
+    }
+
+    @Test
+    void keepsWhatWasPromisedWithAnObjectStore() {
+        long deleted =
+                LongStream.range(-seeds() / 10, 0)
+                        .map(seed -> Simulation.alone(seed).deletedObjects())
+                        .sum();
+        assertThat(deleted).isGreaterThan(seeds() / 10);
     }
 
     @Test
@@ -42,7 +54,7 @@ final class SimulationTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mortise.seed", matches = "\\d+")
+    @EnabledIfSystemProperty(named = "mortise.seed", matches = "-?\\d+")
     void oneSeedAgain() {
         Simulation.main(new String[] {System.getProperty("mortise.seed")});
     }

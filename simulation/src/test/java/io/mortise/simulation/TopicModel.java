@@ -133,6 +133,10 @@ final class TopicModel {
                 configs.put("delete.retention.ms", "5000");
             }
         }
+        // The others are tiered later, after their replicas have compacted separately.
+        if (mayTier(leader) && random.nextInt(4) > 0) {
+            configs.putAll(SimulatedBucket.topicConfigs(random));
+        }
         return leader.topics.create(new TopicSpec(TenantId.DEFAULT, name, 1, configs, false));
     }
 
@@ -150,7 +154,15 @@ final class TopicModel {
                 usesMemory ? MEMORY : random.nextBoolean() ? SEGMENT : NodeProcess.SECOND_ENGINE;
         requested = new State(current.partitions(), engine);
 
-        return leader.topics.alterConfig(topicId, new HashMap<>(engineConfigs(engine)));
+        Map<String, String> configs = engineConfigs(engine);
+        if (mayTier(leader)) {
+            configs.putAll(SimulatedBucket.topicConfigs(random));
+        }
+        return leader.topics.alterConfig(topicId, new HashMap<>(configs));
+    }
+
+    private boolean mayTier(NodeProcess leader) {
+        return leader.remote != null && !usesMemory;
     }
 
     /** In a cluster, every level of the segment engine must keep what it has acknowledged. */

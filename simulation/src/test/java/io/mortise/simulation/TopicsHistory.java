@@ -14,6 +14,7 @@ import io.mortise.spi.broker.Topics.TopicSpec;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,9 +36,11 @@ final class TopicsHistory {
     }
 
     private final World world;
+    private final Map<String, String> moreConfigs;
     private final Map<String, Known> byName = new TreeMap<>();
 
-    TopicsHistory(World world) {
+    TopicsHistory(World world, Map<String, String> moreConfigs) {
+        this.moreConfigs = moreConfigs;
         this.world = world;
     }
 
@@ -56,7 +59,9 @@ final class TopicsHistory {
         known.deletes = false;
         known.nextRetention = null;
         if (id == null) {
-            var spec = new TopicSpec(TenantId.DEFAULT, name, 1, configs(name, durability), false);
+            var configs = new HashMap<>(configs(name, durability));
+            configs.putAll(moreConfigs);
+            var spec = new TopicSpec(TenantId.DEFAULT, name, 1, configs, false);
             follow(name, known, topics.create(spec).thenApply(it -> it.id()));
         } else if (drawn % 3 == 0) {
             known.deletes = true;

@@ -54,7 +54,11 @@ public enum Reason {
     /** Another connection has taken over this session. */
     TAKEN_OVER(Remedy.GO_ELSEWHERE),
     STORAGE_FAILED(Remedy.CALL_OPERATOR),
-    INTERNAL_ERROR(Remedy.CALL_OPERATOR);
+    INTERNAL_ERROR(Remedy.CALL_OPERATOR),
+    /**
+     * The records are in an object store that cannot supply them now. Readers must wait for them.
+     */
+    REMOTE_UNAVAILABLE(Remedy.RETRY_LATER);
 
     private final Remedy remedy;
 

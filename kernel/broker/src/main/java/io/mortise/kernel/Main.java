@@ -34,21 +34,25 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The entry point of the broker process: {@code start [--conf DIR] [--data DIR] [--plugins DIR]}.
  * Also runs the commands that need the kernel's code but no running broker: {@code check}, {@code
- * verify FILE} and {@code restore FILE [...]}.
+ * recover}, {@code verify FILE} and {@code restore FILE [...]}.
  *
  * <p>The exit code is 0 after success or a requested stop, 1 if the broker cannot run or the backup
  * is damaged, and 2 for a usage error.
  */
 public final class Main {
     private static final String USAGE =
-            "usage: start|train|check|verify FILE|restore FILE [--conf DIR] [--data DIR]"
-                    + " [--plugins DIR]";
+            "usage: start|train|check|recover [--force]|verify FILE|restore FILE [--conf DIR]"
+                    + " [--data DIR] [--plugins DIR]";
     private static final List<String> WORDS =
-            List.of("start", "train", "check", "verify", "restore");
+            List.of("start", "train", "check", "recover", "verify", "restore");
+    private static final String REMOTE = "--remote";
+    private static final Map<String, String> CONFIRMATIONS =
+            Map.of("recover", "--force", "restore", "--take-over");
     private static final List<String> OPTIONS = List.of("--conf", "--data", "--plugins");
     private static final Set<PluginKind> LISTENING_KINDS =
             Set.of(PluginKind.PROTOCOL, PluginKind.ADMIN);
@@ -79,7 +83,11 @@ public final class Main {
     }
 
     /** Runs one command and returns its exit code. */
-    static int run(String... arguments) {
+    static int run(String... given) {
+        String confirmation = given.length == 0 ? null : CONFIRMATIONS.get(given[0]);
+        String[] arguments =
+                Stream.of(given).filter(it -> !it.equals(confirmation)).toArray(String[]::new);
+        boolean confirmed = arguments.length < given.length;
         Map<String, Path> directories = new HashMap<>();
         String word = arguments.length == 0 ? "" : arguments[0];
         boolean backup = word.equals("verify") || word.equals("restore");
@@ -97,11 +105,29 @@ public final class Main {
             }
             directories.put(arguments[i], Path.of(arguments[i + 1]));
         }
+        boolean remote = backup && arguments[1].equals(REMOTE);
+        if (word.equals("restore") && remote != confirmed) {
+            return failed(
+                    2,
+                    "--remote and --take-over belong together: a restore from the object store"
+                        + " fences the broker that uses it. To practise, use a copy of the bucket");
+        }
         try {
             return switch (word) {
                 case "check" -> check(directories);
-                case "verify" -> verify(Path.of(arguments[1]));
-                case "restore" -> restore(directories, Path.of(arguments[1]));
+                case "recover" -> recover(directories, confirmed);
+                case "verify" ->
+                        remote
+                                ? reportRemote(
+                                        "the backup in the object store is intact",
+                                        builder(directories).verifyRemote())
+                                : verify(Path.of(arguments[1]));
+                case "restore" ->
+                        remote
+                                ? reportRemote(
+                                        data(directories) + " is restored",
+                                        builder(directories).restoreRemote())
+                                : restore(directories, Path.of(arguments[1]));
                 default -> serve(directories, word.equals("train"));
             };
         } catch (RefusedException refused) {
@@ -137,6 +163,7 @@ public final class Main {
     private static String help(String word) {
         return switch (word) {
             case "check" -> "config check --help";
+            case "recover" -> "cluster recover --help";
             case "verify", "restore" -> "backup " + word + " --help";
             default -> "start --help";
         };
@@ -169,6 +196,23 @@ public final class Main {
         return 0;
     }
 
+    private static int reportRemote(String outcome, BackupSummary found) {
+        System.out.println(outcome + ": " + said(found));
+        System.out.println(
+                "The backup is complete up to "
+                        + Instant.ofEpochMilli(found.about().createdMillis())
+                        + ".");
+        found.image().topics().values().stream()
+                .filter(it -> !it.internal() && it.roots().size() < it.partitions().size())
+                .map(
+                        it ->
+                                "topic '%s' of tenant '%s' is not tiered, so it is restored empty"
+                                        .formatted(it.name(), it.tenant().name()))
+                .sorted()
+                .forEach(System.out::println);
+        return 0;
+    }
+
     private static String said(BackupSummary found) {
         return "%d topics, %d logs, %d batches, %d bytes of batches, of cluster %s at %s"
                 .formatted(
@@ -184,6 +228,19 @@ public final class Main {
             throws IOException, InterruptedException, ConfigException {
         BackupSummary found = builder(directories).restore(backup);
         System.out.println(data(directories) + " is restored: " + said(found));
+        return 0;
+    }
+
+    private static int recover(Map<String, Path> directories, boolean force)
+            throws IOException, InterruptedException, ConfigException {
+        String log = builder(directories).recover(force);
+        System.out.println(data(directories) + " is now a single node's: " + log + ".");
+        System.out.println(
+                "Messages that only the other nodes had are lost. Never start those with their old"
+                        + " data.");
+        System.out.println(
+                "Start this node and empty other nodes to found a new cluster, or remove the"
+                        + " section 'cluster' to serve alone.");
         return 0;
     }
 

@@ -4,9 +4,11 @@ package io.mortise.formats;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.formats.wire.FormatJson;
 import io.mortise.spi.connector.RecordFormat;
 import io.mortise.spi.connector.Settings;
 
+import java.util.HexFormat;
 import java.util.Map;
 
 /** Converters as the broker makes them, and JSON as text. */
@@ -24,6 +26,24 @@ final class FormatTesting {
 
     static String toJson(RecordFormat.Converter converter, byte[] bytes) {
         return new String(converter.toJson(bytes), UTF_8);
+    }
+
+    /** Decodes a value that begins with a schema ID. */
+    static String decode(RecordFormat.Converter converter, int id, String hex) {
+        return toJson(converter, HexFormat.of().parseHex("00%08x%s".formatted(id, hex)));
+    }
+
+    /** Returns a schema in the registry's JSON. Each reference names version 1 of a subject. */
+    static String registration(String type, String schema, String... references) {
+        var body = FormatJson.NODES.objectNode().put("schemaType", type).put("schema", schema);
+        for (String name : references) {
+            body.withArray("references")
+                    .addObject()
+                    .put("name", name)
+                    .put("subject", name)
+                    .put("version", 1);
+        }
+        return body.toString();
     }
 
     static byte[] fromJson(RecordFormat.Converter converter, String json) {

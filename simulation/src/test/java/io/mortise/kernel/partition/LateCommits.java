@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.directory.Directories;
+import io.mortise.kernel.partition.core.CommitPolicy;
 import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LocalCommitRule;
@@ -47,7 +48,7 @@ public final class LateCommits implements CommitRule {
                 metrics,
                 threads,
                 leadership,
-                new LateCommits(scheduler),
+                new CommitPolicy.Local(new LateCommits(scheduler)),
                 null);
     }
 

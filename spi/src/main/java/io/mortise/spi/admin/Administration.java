@@ -54,6 +54,22 @@ public interface Administration {
     }
 
     /**
+     * Returns false on a member of a cluster that does not count towards the majority, because it
+     * has not caught up with the active node.
+     */
+    default boolean isInSync() {
+        return true;
+    }
+
+    /**
+     * Returns true on an empty node that waits only for one other node to found the cluster. That
+     * may be a running single node, which an orchestrator must now restart.
+     */
+    default boolean awaitsFounder() {
+        return false;
+    }
+
+    /**
      * Handles {@code POST /api/v1/login}, the only request that has no authenticated caller. The
      * returned stage never fails.
      *

@@ -5,7 +5,7 @@
  * of resources.
  */
 @NullMarked
-@Version("0.1.4")
+@Version("0.1.5")
 @Export
 package io.mortise.spi.admin;
 

@@ -56,6 +56,11 @@ public interface Broker {
         return Tracing.NONE;
     }
 
+    /** Returns the quotas of tenants. Always returns the same instance. */
+    default Quotas quotas() {
+        return Quotas.NONE;
+    }
+
     /** Returns the cluster id. Like Kafka's, it consists of 22 characters of base64url. */
     String clusterId();
 
@@ -64,14 +69,33 @@ public interface Broker {
 
     /**
      * Returns all nodes at which clients may find the broker, ordered by id. In a cluster, the
-     * other nodes accept connections only after a failover.
+     * other nodes relay their connections to this one.
      */
     List<Node> nodes();
+
+    /** Returns the broker nodes that serve clients, ordered by id. Does not block. */
+    default List<Node> brokerNodes() {
+        return List.of(); // default for a single node
+    }
+
+    /**
+     * Returns the feature level that all nodes support, which is 1 for release 0.6.0 and never
+     * falls. A plugin that is released with the broker stores a new format only from the level that
+     * introduces it, because a node with the earlier release may become active. Does not block.
+     */
+    default int featureLevel() {
+        return Integer.MAX_VALUE; // default for a broker without other nodes
+    }
 
     /** Returns the nodes that store the partitions. Does not block. */
     default ReplicaSet replicas() {
         List<Integer> self = List.of(self().id());
         return new ReplicaSet(self, self); // default for a single node
+    }
+
+    /** Returns the other members of the cluster, ordered by id. Does not block. */
+    default List<Member> otherMembers() {
+        return List.of(); // default for a single node
     }
 
     /**
@@ -123,6 +147,13 @@ public interface Broker {
             inSync = List.copyOf(inSync);
         }
     }
+
+    /**
+     * A member of the cluster, as this node sees it.
+     *
+     * @param resources null if the member is unreachable or has not reported them
+     */
+    record Member(int id, boolean reachable, @Nullable NodeResources resources) {}
 
     /** The advertised host and port at which clients reach a listener. */
     record Endpoint(String listener, String host, int port) {}

@@ -5,6 +5,7 @@ package io.mortise.spi.broker;
 import io.mortise.spi.runtime.StorageFile;
 import io.netty.buffer.ByteBuf;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
@@ -29,6 +30,15 @@ public interface FetchedBatches extends AutoCloseable {
 
     /** Returns the parts in order. A batch is never split across parts. */
     List<Part> parts();
+
+    /**
+     * Returns the aborted transactions of a {@code STABLE} read on a broker node, which knows them
+     * only for what it has read. Elsewhere it returns null, and {@link
+     * Partition#abortedTransactions} has them.
+     */
+    default @Nullable List<Partition.AbortedTransaction> abortedTransactions() {
+        return null;
+    }
 
     @Override
     void close();

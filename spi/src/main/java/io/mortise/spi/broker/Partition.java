@@ -47,6 +47,19 @@ public interface Partition {
     long logStartOffset();
 
     /**
+     * Returns the first offset on the broker's disks. Reads of earlier records go to an object
+     * store, so they are slow and may be refused with {@code REMOTE_UNAVAILABLE}.
+     */
+    default long localStartOffset() {
+        return logStartOffset();
+    }
+
+    /** Returns the offset after the last record in an object store, or -1 if none is there. */
+    default long remoteEndOffset() {
+        return -1;
+    }
+
+    /**
      * Returns the high watermark. All records below it are as durable as the topic requires.
      * Readers that keep a position see no records at or above it.
      */

@@ -4,7 +4,10 @@ package io.mortise.spi.broker;
 
 import io.mortise.spi.Refusal;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.function.Predicate;
 
 /**
  * The connection's side of a session. All methods are called on the session's event loop and must
@@ -22,6 +25,15 @@ public interface Receiver {
      *     Session#resume} is called
      */
     boolean deliver(Delivery delivery);
+
+    /**
+     * Returns a new test of whether a delivery is small enough for the client, or null if all are.
+     * A shared subscription gives this session only messages that pass. The test is called on other
+     * threads, one at a time, and must not block.
+     */
+    default @Nullable Predicate<Delivery> sizeLimit() {
+        return null;
+    }
 
     /** Called after a series of deliveries, so that the connection can flush them. */
     void flush();

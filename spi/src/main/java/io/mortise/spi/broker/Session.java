@@ -87,6 +87,14 @@ public interface Session {
     void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback);
 
     /**
+     * Like {@link #unsubscribe}, but a filter that was requested both with and without a replay
+     * stays subscribed until both requests are withdrawn.
+     */
+    default void withdraw(List<Unsubscription> requests, UnsubscribeCallback callback) {
+        unsubscribe(requests.stream().map(Unsubscription::filter).toList(), callback);
+    }
+
+    /**
      * Returns the stage of a delivery, so that a protocol can refuse the wrong kind of
      * acknowledgement.
      */

@@ -5,7 +5,7 @@
  * partitions and sessions. This package uses Netty's buffers, but not its channels.
  */
 @NullMarked
-@Version("0.2.7")
+@Version("0.2.8")
 @Export
 package io.mortise.spi.broker;
 

@@ -41,7 +41,11 @@ public interface RecordFormat {
      */
     @ConsumerType
     interface Converter {
-        /** Converts the bytes stored in a topic to JSON, for a sink. */
+        /**
+         * Converts the bytes stored in a topic to JSON, for a sink. May block. If a service that it
+         * needs is unavailable, it throws an unchecked exception whose cause is a {@link
+         * RetriableException}. The broker then retries the record instead of rejecting it.
+         */
         byte[] toJson(byte[] bytes);
 
         /** Converts JSON from a source to the bytes to be stored in a topic. */

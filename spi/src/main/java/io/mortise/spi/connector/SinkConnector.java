@@ -23,6 +23,27 @@ public interface SinkConnector extends Connector {
     }
 
     /**
+     * Returns true if a record is written correctly although another record with the same partition
+     * and offset was written before. That is not so if offsets are part of ids or file names.
+     * Applies only if {@link #keepsPositions} returns true.
+     *
+     * <p>A log reuses offsets after it has lost its newest records, for example by a restore. If
+     * this method returns true, the broker then calls {@link SinkTask#moveTo} and resumes at the
+     * first new record. Otherwise the connector fails until an operator sets its positions.
+     */
+    default boolean acceptsReusedOffsets(Settings settings) {
+        return false;
+    }
+
+    /**
+     * Returns how the external system recognizes a record that it has received before. Applies only
+     * if {@link #keepsPositions} returns false.
+     */
+    default RecordIdentity recordIdentity(Settings settings) {
+        return RecordIdentity.OTHER;
+    }
+
+    /**
      * Returns true if offsets must increase within each partition, in which case the sink waits at
      * an open transaction.
      *
@@ -56,6 +77,14 @@ public interface SinkConnector extends Connector {
         return false;
     }
 
+    /**
+     * Returns true if a replayed dead letter must have the timestamp of the original record.
+     * Otherwise it has the time of its rejection.
+     */
+    default boolean needsOriginalTimestamps() {
+        return false;
+    }
+
     /** Returns how the sink receives the empty message that clears a retained MQTT message. */
     default RetainedClear retainedClear(Settings settings) {
         return RetainedClear.DELIVER;
@@ -70,6 +99,25 @@ public interface SinkConnector extends Connector {
     default @Nullable List<RecordPreview> preview(TaskContext context, List<SinkRecord> records)
             throws Exception {
         return null;
+    }
+
+    /**
+     * What identifies a record in the external system. This decides what happens after a log has
+     * lost exported records, whose offsets new records reuse.
+     */
+    enum RecordIdentity {
+        /** Offsets play no part. The sink resumes at the first new record. */
+        OTHER,
+        /**
+         * The offset is part of an id or version. The connector fails until an operator sets its
+         * positions.
+         */
+        OFFSET,
+        /**
+         * The sink resumes at the first new record, and tells it from the lost one by {@link
+         * TaskContext#logBranch}.
+         */
+        OFFSET_AND_BRANCH
     }
 
     /** The ways to handle the empty message that clears a retained MQTT message. */

@@ -47,6 +47,16 @@ public interface SinkTask extends AutoCloseable {
     void put(List<SinkRecord> records, Rejections rejections) throws Exception;
 
     /**
+     * Returns the size at which the next batch is full, for a task that adapts its batches to the
+     * speed of the external system. Called before each batch, and must not block. The broker counts
+     * keys, values and header values before any conversion, and 100 bytes for each record and
+     * header. A batch has at least one record, and the broker's own limits also apply.
+     */
+    default long maxBatchBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
      * Reports the progress of a sink that buffers records before it writes them. Called after each
      * {@link #put}, and at least once per second while no records arrive.
      *

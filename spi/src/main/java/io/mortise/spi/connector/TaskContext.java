@@ -38,6 +38,18 @@ public interface TaskContext {
     }
 
     /**
+     * Returns an id that differs between records that have had the same offset, because the log
+     * lost the earlier one. A new branch begins at the end of the log whenever the partition is
+     * reopened. A record keeps its id for at least 100 such branches.
+     *
+     * @return hexadecimal digits; or an empty string for the first branch, and for a sink without
+     *     {@link SinkConnector.RecordIdentity#OFFSET_AND_BRANCH}
+     */
+    default String logBranch(SinkTask.SinkPartition partition, long offset) {
+        return "";
+    }
+
+    /**
      * Returns the connector's topics. For a sink, these are the topics that it currently reads, and
      * {@code topics.regex} may match more later. For a source, these are the topics that it may
      * write to, and an empty list allows all topics.
@@ -70,6 +82,14 @@ public interface TaskContext {
     long epoch();
 
     /**
+     * Returns the cluster's feature level, which decides what formats of positions all nodes read.
+     * See {@code Broker.featureLevel()}.
+     */
+    default int featureLevel() {
+        return Integer.MAX_VALUE;
+    }
+
+    /**
      * Opens a journal, whose entries outlive the task. Journals are stored in an internal topic
      * that is deleted with the connector. The first call blocks while that topic is opened.
      *
@@ -77,6 +97,15 @@ public interface TaskContext {
      *     [a-z0-9-]}
      */
     Journal journal(String name);
+
+    /**
+     * Returns the output of a processor's task, which is the same object for the task's lifetime.
+     *
+     * @throws IllegalStateException if this is not a task of a {@link ProcessorConnector}
+     */
+    default Output output() {
+        throw new IllegalStateException("only the tasks of a processor have an output");
+    }
 
     /**
      * Asks the broker to stop all tasks of the connector and start new ones, so that the work can

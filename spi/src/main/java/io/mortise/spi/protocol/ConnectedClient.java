@@ -15,8 +15,7 @@ import java.util.Map;
  * administration show the client's activity and disconnect the client as the protocol prescribes. A
  * client without such a handler is still listed, and disconnecting it closes its socket.
  *
- * <p>Both methods are called on the connection's event loop, only at an operator's request, and
- * must not block.
+ * <p>The methods are called on the connection's event loop, and must not block.
  */
 @ConsumerType
 public interface ConnectedClient {
@@ -30,6 +29,16 @@ public interface ConnectedClient {
      * @param reason a human-readable reason
      */
     void disconnect(String reason);
+
+    /**
+     * Closes the connection because this broker node is stopping, so the client should connect
+     * again. The socket is closed after 2 s at the latest.
+     *
+     * @param reason a human-readable reason
+     */
+    default void disconnectForStop(String reason) {
+        disconnect(reason);
+    }
 
     /**
      * A snapshot of a client's activity.

@@ -3,6 +3,7 @@
 package io.mortise.spi.protocol;
 
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 
@@ -43,11 +44,37 @@ public interface Connection {
     }
 
     /**
+     * Returns the identity in the client's certificate, or null if the client presented none or the
+     * listener has no {@code tls.login}. The protocol passes it to {@code Security.identify}. It is
+     * available once the client's first bytes have arrived.
+     */
+    default @Nullable CertificateLogin certificateLogin() {
+        return null; // default for a connection without TLS
+    }
+
+    /**
      * Returns the address that the node which the client reached advertises for this listener, if
      * that is another node of the cluster and relays the connection. Otherwise returns null. On a
      * relayed connection, the channel's own addresses are those of the link between the nodes.
      */
     default Broker.@Nullable Endpoint relayEndpoint() {
+        return null; // default for a direct connection
+    }
+
+    /**
+     * Returns the id of the node that relays this connection. That is this node if the client was
+     * waiting here during its election. Returns -1 for a direct connection, and if the relaying
+     * node runs 0.6.0.
+     */
+    default int relayNodeId() {
+        return -1; // default for a direct connection
+    }
+
+    /**
+     * Returns the principal that a broker node has authenticated, if it {@linkplain
+     * StatelessProtocolContext#forward forwards} this connection. Otherwise returns null.
+     */
+    default @Nullable Principal forwardedPrincipal() {
         return null; // default for a direct connection
     }
 

@@ -34,6 +34,15 @@ public interface QueueListener {
     }
 
     /**
+     * Called in response to {@link QueueConsumer#take} if no message can be delivered, and a
+     * partition that may hold some has been unavailable for several seconds. The consumer stays
+     * open.
+     */
+    default void unavailable(Refusal reason) {
+        empty();
+    }
+
+    /**
      * Called when a message was not acknowledged within {@link
      * QueueOptions#acknowledgeWithinMillis} and has returned to the queue. Settling its tag no
      * longer has any effect.

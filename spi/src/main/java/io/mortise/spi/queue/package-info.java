@@ -6,7 +6,7 @@
  * This package uses Netty's buffers.
  */
 @NullMarked
-@Version("0.3.3")
+@Version("0.3.4")
 @Export
 package io.mortise.spi.queue;
 

@@ -9,6 +9,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -40,6 +41,11 @@ public interface AccessControl {
         return rules(TenantId.DEFAULT); // default for a single-tenant broker
     }
 
+    /** Returns the groups of a user, whose {@link AccessRule#GROUP} rules apply to it. */
+    default List<String> groups(Principal user) {
+        return List.of(); // default for a broker without groups
+    }
+
     /**
      * Returns the allow and deny rules that match a request. The parameters are those of {@link
      * Security#allowed}. This scans all rules and must not be called on an event loop.
@@ -55,6 +61,34 @@ public interface AccessControl {
      */
     default @Nullable String fault(AccessRule rule) {
         return null;
+    }
+
+    /**
+     * Returns the isolated tenants, which are those that an operator has created explicitly. This
+     * scans the metadata and must not be called on an event loop.
+     */
+    default Set<TenantId> isolatedTenants() {
+        return Set.of(); // default for a single-tenant broker
+    }
+
+    /** Returns true if the tenant is one of the {@link #isolatedTenants}. */
+    default boolean isIsolated(TenantId tenant) {
+        return false; // default for a single-tenant broker
+    }
+
+    /**
+     * Returns the principal as which a client acts in a tenant, or null if it may not enter the
+     * tenant. Every client may enter its own tenant. A user of the default tenant may also enter
+     * others, and isolated ones only if a rule of the default tenant allows that. What the client
+     * may do there is decided by the rules of the entered tenant.
+     *
+     * @param host the client's address
+     */
+    default @Nullable Principal enter(Principal client, String host, TenantId tenant) {
+        // The default is for a broker without isolated tenants.
+        return client.tenant().equals(tenant) || client.tenant().equals(TenantId.DEFAULT)
+                ? new Principal(tenant, client.name(), client.anonymous())
+                : null;
     }
 
     /**

@@ -6,6 +6,7 @@ import io.mortise.spi.TenantId;
 
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
@@ -14,11 +15,13 @@ import java.util.regex.PatternSyntaxException;
  *
  * @param id the id of the rule
  * @param tenant the tenant to whose resources and principals the rule applies
- * @param principal {@code User:name}, or {@code User:*} for all users
+ * @param principal {@code User:name}, {@code User:*} for all users, or {@code Group:name} for the
+ *     members of a group
  * @param host the peer's address, a network such as {@code 10.1.0.0/16} or {@code fd00::/8}, or
  *     {@code *}
  * @param pattern a name, a prefix, an MQTT topic filter over addresses, or a regular expression,
- *     depending on the pattern type. The literal {@code *} matches every name
+ *     depending on the pattern type. The literal {@code *} matches every name. Every type may
+ *     contain {@link #USER_NAME}
  * @param operation the operation, or {@link Operation#ALL} for every operation
  */
 public record AccessRule(
@@ -34,6 +37,15 @@ public record AccessRule(
     /** The prefix of the user name in {@link #principal}. */
     public static final String USER = "User:";
 
+    /** The prefix of the group name in {@link #principal}. */
+    public static final String GROUP = "Group:";
+
+    /**
+     * A placeholder for the user's name, which matches that name as text. A rule that allows does
+     * not apply to anonymous clients, or to names that would span levels or act as a wildcard.
+     */
+    public static final String USER_NAME = "{user}";
+
     /**
      * A placeholder for the client id in a regular expression. If the client has no such id as in
      * MQTT, the placeholder matches its own text.
@@ -43,10 +55,18 @@ public record AccessRule(
     /** The maximum combined length of the principal, host and pattern, in characters. */
     private static final int MAX_LENGTH = 1_024;
 
+    /** Matches quoted or escaped text, a character class, or {@link #USER_NAME} as group 1. */
+    private static final Pattern REGEX_TOKEN =
+            Pattern.compile("\\\\Q.*?(?:\\\\E|$)|\\\\.|\\[[^\\]]*]|(\\{user})", Pattern.DOTALL);
+
     public AccessRule {
-        if (!principal.startsWith(USER) || principal.length() == USER.length()) {
+        if (principal.startsWith(GROUP)) {
+            GroupNames.checkName(principal.substring(GROUP.length()));
+        } else if (!principal.startsWith(USER) || principal.length() == USER.length()) {
             throw new IllegalArgumentException(
-                    "principal '" + principal + "' is not allowed; allowed: User:name, User:*");
+                    "principal '"
+                            + principal
+                            + "' is not allowed; allowed: User:name, User:*, Group:name");
         }
         boolean regex = patternType == PatternType.REGEX;
         if (pattern.isEmpty() && !regex || host.isEmpty()) {
@@ -94,6 +114,24 @@ public record AccessRule(
                 id, tenant, effect, principal, host, resourceType, patternType, pattern, operation);
     }
 
+    /** Returns true if the rule applies to the members of a group. */
+    public boolean isForGroup() {
+        return principal.startsWith(GROUP);
+    }
+
+    /**
+     * Returns true if the pattern has the placeholder {@link #USER_NAME}. In a regular expression,
+     * it is ordinary text where it is quoted, escaped or within brackets.
+     */
+    public boolean refersToUserName() {
+        return pattern.contains(USER_NAME)
+                && (patternType != PatternType.REGEX
+                        || REGEX_TOKEN
+                                .matcher(pattern)
+                                .results()
+                                .anyMatch(it -> it.group(1) != null));
+    }
+
     /**
      * Checks that {@code +} occupies a whole level and that {@code #} occupies the whole last level
      * (MQTT 5.0, section 4.7.1).
@@ -124,7 +162,29 @@ public record AccessRule(
      * @param id the client's id, or {@link #CLIENT_ID} itself if the client has none
      */
     public static Pattern regex(String pattern, String id) {
-        return RegularExpressions.compile(pattern.replace(CLIENT_ID, Pattern.quote(id)));
+        return regex(pattern, id, USER_NAME);
+    }
+
+    /** Like {@link #regex(String, String)}, and replaces {@link #USER_NAME} with a user's name. */
+    public static Pattern regex(String pattern, String id, String user) {
+        // One pass, so that a placeholder within the id or the name stays text.
+        var regex = new StringBuilder();
+        int copied = 0;
+        Matcher token = REGEX_TOKEN.matcher(pattern);
+        boolean hasUserName = pattern.contains(USER_NAME);
+        while (hasUserName && token.find()) {
+            if (token.group(1) != null) {
+                regex.append(withClientId(pattern.substring(copied, token.start()), id));
+                regex.append("(?:").append(Pattern.quote(user)).append(')');
+                copied = token.end();
+            }
+        }
+        regex.append(withClientId(pattern.substring(copied), id));
+        return RegularExpressions.compile(regex.toString());
+    }
+
+    private static String withClientId(String regex, String id) {
+        return regex.replace(CLIENT_ID, Pattern.quote(id));
     }
 
     private static void checkRegex(String regex) {

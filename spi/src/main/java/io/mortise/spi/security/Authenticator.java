@@ -104,6 +104,11 @@ public interface Authenticator extends AutoCloseable {
             return new Verdict(new Admission(principal, lifeMillis), null);
         }
 
+        /** Accepts the client with an admission, which may name the user's groups. */
+        public static Verdict accept(Admission admission) {
+            return new Verdict(admission, null);
+        }
+
         /** Denies the client, regardless of the other authenticators. */
         public static Verdict deny(Refusal refusal) {
             return new Verdict(null, refusal);

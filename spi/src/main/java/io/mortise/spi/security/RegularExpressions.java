@@ -35,6 +35,51 @@ public final class RegularExpressions {
                     Map.entry("word", "\\w"),
                     Map.entry("xdigit", "\\p{XDigit}"));
 
+    /** The number of characters that one search may read, which takes tens of milliseconds. */
+    private static final int MAX_READS = 10_000_000;
+
+    /** Ends a search that has reached {@link #MAX_READS}. */
+    private static final class SearchAbandoned extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        SearchAbandoned() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Counts the reads of one search. */
+    private static final class CountedText implements CharSequence {
+        private final String text;
+        private int reads;
+
+        CountedText(String text) {
+            this.text = text;
+        }
+
+        @Override
+        public char charAt(int index) {
+            if (++reads > MAX_READS) {
+                throw new SearchAbandoned();
+            }
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.subSequence(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
     private RegularExpressions() {}
 
     /**
@@ -44,6 +89,21 @@ public final class RegularExpressions {
      */
     public static Pattern compile(String regex) {
         return Pattern.compile(regex.contains("[:") ? translatePosixClasses(regex) : regex);
+    }
+
+    /**
+     * Returns true if the pattern is found in the text. The search is abandoned after it has read
+     * ten million characters, because backtracking could otherwise block the thread for years.
+     * Backtracking that reads no characters is not limited.
+     *
+     * @param ifAbandoned the result of an abandoned search
+     */
+    public static boolean find(Pattern pattern, String text, boolean ifAbandoned) {
+        try {
+            return pattern.matcher(new CountedText(text)).find();
+        } catch (SearchAbandoned _) {
+            return ifAbandoned;
+        }
     }
 
     private static String translatePosixClasses(String regex) {

@@ -55,6 +55,22 @@ public interface Security {
         executor.execute(() -> callback.completed(null, refusal));
     }
 
+    /**
+     * Authenticates a client by the {@code certificateLogin} of its connection. The user need not
+     * be stored. The callback is called as for {@link #authenticate}, and never with an anonymous
+     * principal.
+     *
+     * @param client describes the client for the log; its user name and password are ignored
+     */
+    default void identify(
+            CertificateLogin login,
+            Credentials client,
+            Executor executor,
+            AuthenticationCallback callback) {
+        Refusal refusal = new Refusal(Reason.UNSUPPORTED, "this broker has no certificate logins");
+        executor.execute(() -> callback.completed(null, refusal));
+    }
+
     /** Returns true if a {@link BearerAuthenticator} is running. */
     default boolean acceptsTokens() {
         return false;

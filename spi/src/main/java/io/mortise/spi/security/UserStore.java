@@ -23,6 +23,14 @@ public interface UserStore {
     @Nullable StoredUser find(TenantId tenant, String name);
 
     /**
+     * Returns the stored user who logs in with a name, in whichever tenant, or null if there is
+     * none. If several tenants have a user of that name, only that of the default tenant is found.
+     */
+    default @Nullable StoredUser find(String name) {
+        return find(TenantId.DEFAULT, name); // default for a single-tenant broker
+    }
+
+    /**
      * Returns true if there are no users at all. Without users, loopback listeners accept anonymous
      * clients.
      */
@@ -31,7 +39,10 @@ public interface UserStore {
     /** Returns all users of a tenant. */
     Collection<StoredUser> all(TenantId tenant);
 
-    /** Adds or replaces a user. The stage completes when the change is committed. */
+    /**
+     * Adds or replaces a user. The stage completes when the change is committed. It fails with
+     * {@code RESOURCE_EXISTS} if the user is new and another tenant has a user of that name.
+     */
     CompletionStage<Void> put(StoredUser user);
 
     /**

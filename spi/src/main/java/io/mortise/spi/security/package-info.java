@@ -5,7 +5,7 @@
  * evaluates the access rules.
  */
 @NullMarked
-@Version("1.1.0")
+@Version("1.2.0")
 @Export
 package io.mortise.spi.security;
 

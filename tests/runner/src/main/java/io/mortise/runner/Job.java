@@ -10,10 +10,11 @@ import java.util.List;
  * One process of a run.
  *
  * @param name unique within the run, and usable as a file name
+ * @param group the name of the package or module that was divided into this job and others
  * @param directory the working directory
  * @param testClasses the number of results that the process must write
  */
-record Job(String name, Path directory, List<String> command, int testClasses) {
+record Job(String name, String group, Path directory, List<String> command, int testClasses) {
     static Path log(Path reports, String name) {
         return reports.resolve(name + ".log");
     }

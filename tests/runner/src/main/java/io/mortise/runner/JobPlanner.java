@@ -120,7 +120,8 @@ final class JobPlanner {
         command.addAll(List.of("-cp", testClassPath(module), TestJvm.class.getName()));
         command.add(Job.results(reports, name).toString());
         classes.forEach(test -> command.add(test.name()));
-        return new Job(name, module.folder(), command, classes.size());
+        return new Job(
+                name, groupName(classes.getFirst()), module.folder(), command, classes.size());
     }
 
     private static String testClassPath(BuiltModule module) {
@@ -159,12 +160,12 @@ final class JobPlanner {
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.addAll(List.of(Lint.class.getName(), root.toString()));
         command.addAll(modules);
-        return new Job("lint", root, command, 0);
+        return new Job("lint", "lint", root, command, 0);
     }
 
     private Job format(List<String> modules) {
         List<String> command = new ArrayList<>(List.of("bash", ".ci/format", "--check"));
         command.addAll(modules);
-        return new Job("format", root, command, 0);
+        return new Job("format", "format", root, command, 0);
     }
 }

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -22,7 +24,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs jobs in their order and prints a line when each one ends. Many tests mostly wait for servers
- * and timers, so the pool starts further jobs, up to a maximum, while the processors are idle.
+ * and timers, so the pool starts further jobs, up to a maximum, while the processors are idle. Jobs
+ * of one group have the same needs, such as the CPU for several clusters, so they run at the same
+ * time only when no other job is left.
  */
 final class JobPool {
     private static final double BUSY_CPU_LOAD = 0.85;
@@ -30,7 +34,15 @@ final class JobPool {
     private static final OperatingSystemMXBean SYSTEM =
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private static final long MEMORY_PER_JOB_BYTES = 3L << 30;
-    private static final int MAX_JOBS_PER_PROCESSOR = 3;
+
+    /** Jobs that were waiting may all become busy at once, and clients' timeouts must then hold. */
+    private static final int MAX_JOBS_PER_PROCESSOR = 2;
+
+    /**
+     * Linux divides the CPU evenly between sessions (autogroups). Without a session for each job, a
+     * job with many busy threads would starve the others.
+     */
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private final Path reports;
     private final int maxJobs;
@@ -59,28 +71,45 @@ final class JobPool {
         List<Future<JobResult>> results = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var completed = new ExecutorCompletionService<JobResult>(threads);
-            int running = 0;
-            for (Job job : jobs) {
-                while (running >= Math.min(maxJobs, SYSTEM.getAvailableProcessors() + 1)) {
+            List<Job> waiting = new ArrayList<>(jobs);
+            var running = new IdentityHashMap<Future<JobResult>, Job>();
+            while (!waiting.isEmpty()) {
+                while (running.size() >= Math.min(maxJobs, SYSTEM.getAvailableProcessors() + 1)) {
                     SYSTEM.getCpuLoad(); // The next call measures from here.
-                    if (completed.poll(SAMPLE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS) != null) {
-                        running--;
-                    } else if (running < maxJobs && SYSTEM.getCpuLoad() < BUSY_CPU_LOAD) {
+                    Future<JobResult> done =
+                            completed.poll(SAMPLE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                    if (done != null) {
+                        running.remove(done);
+                    } else if (running.size() < maxJobs && SYSTEM.getCpuLoad() < BUSY_CPU_LOAD) {
                         break;
                     }
                 }
+                Job job = next(waiting, running.values());
+                waiting.remove(job);
                 results.add(completed.submit(() -> run(job, jobs.size())));
-                running++;
+                running.put(results.getLast(), job);
             }
         }
         return results.stream().map(Future::resultNow).toList();
     }
 
+    /** Returns the first waiting job whose group has no running job, or else the first of all. */
+    static Job next(List<Job> waiting, Collection<Job> running) {
+        return waiting.stream()
+                .filter(job -> running.stream().noneMatch(it -> it.group().equals(job.group())))
+                .findFirst()
+                .orElse(waiting.getFirst());
+    }
+
     private JobResult run(Job job, int total) throws IOException, InterruptedException {
         Path log = Job.log(reports, job.name());
         long startNanos = System.nanoTime();
+        List<String> command = new ArrayList<>(job.command());
+        if (Files.isExecutable(SETSID)) {
+            command.addFirst(SETSID.toString());
+        }
         Process process =
-                new ProcessBuilder(job.command())
+                new ProcessBuilder(command)
                         .directory(job.directory().toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
@@ -90,6 +119,8 @@ final class JobPool {
         if (timedOut) {
             dumpThreadsAndKill(process);
         }
+        // Orphans, such as the background training of a killed broker, would keep the job's share.
+        kill("-KILL -- -" + process.pid());
         Path results = Job.results(reports, job.name());
         List<ClassResult> classes =
                 Files.exists(results)
@@ -114,10 +145,14 @@ final class JobPool {
         return result;
     }
 
+    private static void kill(String arguments) throws IOException, InterruptedException {
+        new ProcessBuilder("bash", "-c", "kill " + arguments).start().waitFor();
+    }
+
     /** SIGQUIT makes a JVM print its threads to the log. */
     private static void dumpThreadsAndKill(Process process)
             throws IOException, InterruptedException {
-        new ProcessBuilder("bash", "-c", "kill -QUIT " + process.pid()).start().waitFor();
+        kill("-QUIT " + process.pid());
         process.waitFor(Duration.ofSeconds(2));
         List<ProcessHandle> descendants = process.descendants().toList();
         process.destroyForcibly().waitFor();

@@ -29,6 +29,9 @@ import java.util.concurrent.TimeUnit;
  * ClassResult} for each to a file. Arguments: that file, then the class names.
  */
 public final class TestJvm {
+    /** Begins the line of the log that names the next test class. */
+    static final String RUNNING = "Running ";
+
     /** Begins the line of the log that names a failed test; its stack trace follows. */
     static final String FAILED = "FAILED ";
 
@@ -65,7 +68,7 @@ public final class TestJvm {
         if (!Boolean.getBoolean("mortise.deep")) {
             request.filters(TagFilter.excludeTags("deep"));
         }
-        LOG.println("Running " + name);
+        LOG.println(RUNNING + name);
         var counter = new Counter(name);
         long startNanos = System.nanoTime();
         long startCpuMillis = CpuTime.millis();

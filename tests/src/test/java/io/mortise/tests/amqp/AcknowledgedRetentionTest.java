@@ -150,7 +150,6 @@ class AcknowledgedRetentionTest {
     }
 
     @Test
-    @SingleNode("A member does not repeat a thinning that its disk has failed")
     void diskIsFreedAroundWhatAQueueStillNeedsAndOrderSurvivesARestart() throws Exception {
         declare("later", "later");
         set("later", "retention.mode", "limits");

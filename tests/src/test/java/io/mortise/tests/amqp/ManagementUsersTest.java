@@ -130,7 +130,7 @@ class ManagementUsersTest {
         boss.refused(400, "tags", "PUT", "users/eye", "{'password': 'p'}");
         try (ManagementClient eye = new ManagementClient(broker, "eye", "p")) {
             assertThat(eye.get("whoami").path("tags").get(0).asText()).isEqualTo("monitoring");
-            assertThat(eye.get("nodes")).hasSize(1);
+            assertThat(eye.get("nodes")).hasSameSizeAs(broker.broker().broker().replicas().all());
             eye.refused(401, "administrator", "GET", "users", "");
         }
         boss.expect(204, "PUT", "users/eye", "{'password': 'p', 'tags': 'policymaker, king'}");

@@ -88,7 +88,14 @@ final class LiveApi implements AutoCloseable {
                                         plugins:
                                           auth-builtin: {iterations: 10000}
                                           protocol-kafka: {group.initial.rebalance.delay.ms: 0}
-                                        """)
+                                        """
+                                        + (plugins.contains("storage-directory")
+                                                ? "  storage-directory: {path: '%s'}"
+                                                        .formatted(
+                                                                Files.createDirectories(
+                                                                        data.resolveSibling(
+                                                                                "bucket")))
+                                                : ""))
                         .start();
         this.owner = "Bearer " + Files.readString(data.resolve("admin.token")).trim();
         ApiContract known = CONTRACT.get();

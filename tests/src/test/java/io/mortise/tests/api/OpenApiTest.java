@@ -15,6 +15,8 @@ import com.rabbitmq.client.Connection;
 
 import io.mortise.kernel.admin.AdminRouter;
 import io.mortise.kernel.plugin.TestBundle;
+import io.mortise.spi.admin.Administration;
+import io.mortise.tests.cluster.EmbeddedCluster;
 import io.swagger.v3.oas.models.SpecVersion;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -59,7 +62,13 @@ class OpenApiTest {
 
     @BeforeAll
     static void start() throws Exception {
-        api = new LiveApi(folder.resolve("data"), "admin-console");
+        api =
+                new LiveApi(
+                        "remoteStorage: {store: directory}\n",
+                        folder.resolve("data"),
+                        "admin-console",
+                        "storage-tiered",
+                        "storage-directory");
     }
 
     @AfterAll
@@ -103,6 +112,7 @@ class OpenApiTest {
     }
 
     @Test
+    @Timeout(420) // includes the start of a cluster
     void everyOperationAnswersAsItIsDescribed() throws Exception {
         topics();
         clientsAndSessions();
@@ -112,7 +122,27 @@ class OpenApiTest {
         theBroker();
         access(); // last: from then on clients must log in
 
-        assertThat(api.answered()).containsExactlyInAnyOrderElementsOf(api.contract().operations());
+        List<String> answered = new ArrayList<>(api.answered());
+        answered.add(removeMember());
+        assertThat(answered).containsExactlyInAnyOrderElementsOf(api.contract().operations());
+    }
+
+    /** Checks and returns the one operation that needs a cluster. */
+    private static String removeMember() throws Exception {
+        try (var cluster =
+                new EmbeddedCluster(folder.resolve("cluster"), "", (_, _) -> {}).start()) {
+            cluster.awaitInSync();
+            String path = "/cluster/members/" + cluster.passive();
+            var request =
+                    new Administration.Request(
+                            "DELETE", "/api/v1" + path, Map.of(), null, new byte[0]);
+            Administration.Response response =
+                    cluster.active().administration().handle(request).toCompletableFuture().get();
+            JsonNode answer = LiveApi.JSON.readTree(response.body());
+
+            assertThat(response.status()).as("%s", answer).isEqualTo(200);
+            return api.contract().check("DELETE", path, new byte[0], 200, answer);
+        }
     }
 
     private static void topics() {
@@ -180,6 +210,27 @@ class OpenApiTest {
                 "/policies");
         api.post("/queues/=../replay", "{'limit': 1}");
         api.post("/queues/=../purge", "");
+        topology();
+    }
+
+    private static void topology() {
+        String policy = "{'name': 'p', 'pattern': 'q', 'definition': {'max-length': 1}}";
+        String binding = "{'source': 'e', 'destination': 'q', 'arguments': {'a': [1, null]}}";
+        api.post(
+                "/topology/bindings/validate",
+                "[{'source': 'e', 'destination': 'q', 'plannedExchanges': [{'name': 'e'}]}]");
+        for (String[] object :
+                new String[][] {
+                    {"exchanges", "{'name': 'e', 'type': 'topic'}"},
+                    {"queues", "{'name': 'q'}"},
+                    {"bindings", binding},
+                    {"policies", policy},
+                    {"operatorPolicies", policy}
+                }) {
+            api.call(200, "PUT", "/topology/" + object[0], object[1]);
+            api.get("/topology/" + object[0]);
+        }
+        api.post("/topology/bindings/delete", binding);
     }
 
     private static void pluginsAndConnectors() throws Exception {
@@ -264,14 +315,16 @@ class OpenApiTest {
     }
 
     private static void theBroker() {
-        getAll(
-                "/cluster",
-                "/tenants",
-                "/health",
-                "/statistics?seconds=60",
-                "/storage",
-                "/openapi.json");
+        api.call(200, "PUT", "/tenants/acme", "");
+        api.call(200, "PATCH", "/tenants/acme", "{\"quotas\": {\"stored.bytes\": \"1GB\"}}");
+        api.post("/tenants/validate", "[{'name': 'acme', 'quotas': {'connections': 1, 'a': 1}}]");
+        getAll("/tenants", "/tenants/acme", "/tenants/default");
+        api.call(200, "DELETE", "/tenants/acme", "");
+        getAll("/cluster", "/health", "/statistics?seconds=60", "/storage", "/openapi.json");
         api.post("/storage/segment/check", "");
+        api.post("/remote/sync?takeOver=false", "");
+        api.post("/remote/check", "");
+        api.get("/remote");
         api.post("/backups", "{'file': '" + folder.resolve("backup") + "'}");
     }
 
@@ -288,6 +341,11 @@ class OpenApiTest {
         api.call(200, "PUT", "/users/ann", "{'generate': true, 'role': 'reader'}");
         api.post("/rules", "{'principal': 'User:bob', 'resource': 'all', 'pattern': '*'}");
         JsonNode rule = api.post("/rules", "{'principal': 'User:bob', 'pattern': 'a'}");
+        api.post(
+                "/topics/validate",
+                "[{'name': 'a b'}, {'name': 'v', 'configs': {'retention.ms': '1d'}}]");
+        api.post("/users/validate", "[{'name': 'new', 'password': 'p', 'role': 'reader'}]");
+        api.post("/rules/validate", "[{'principal': 'User:bob', 'pattern': 'b'}]");
         getAll("/me", "/users", "/rules", "/rules/check?user=ann&operation=read&name=a", "/audit");
         api.call(200, "DELETE", "/rules/" + rule.path("id").asText(), "");
         api.call(200, "DELETE", "/users/ann", "");

@@ -57,6 +57,11 @@ final class ArchitectureTest {
                     in("io.mortise.kernel.runtime"),
                     "a process of its own, for a moment",
                     in("io.mortise.cli"),
+                    "sends a client's requests side by side, outside the broker (ADR 87)",
+                    "io.mortise.manifest.Concurrently"::equals,
+                    "the operator's program, and the passwords that it generates",
+                    Set.of("io.mortise.operator.Main", "io.mortise.operator.cluster.ClusterSecrets")
+                            ::contains,
                     "looks for jars that users bring",
                     Set.of(
                                     "io.mortise.drivers.DriverClassLoader",
@@ -67,7 +72,7 @@ final class ArchitectureTest {
                     "reads the operator's file and needs an event loop before any client connects",
                     "io.mortise.protocol.amqp.management.DefinitionsFile"::equals,
                     "files are the other system",
-                    in("io.mortise.connector.file"),
+                    in("io.mortise.connector.file").or(in("io.mortise.storage.directory")),
                     "reads conf/ and sets the signal handler before there is a broker",
                     "io.mortise.kernel.Main"::equals);
 
@@ -83,6 +88,10 @@ final class ArchitectureTest {
                     "tests",
                     "tests/runner",
                     "bench");
+
+    /** The class of a library that a module replaces (ADR 83). */
+    private static final Map<String, String> REPLACED_CLASSES =
+            Map.of("plugins/connector-iceberg", "org.apache.iceberg.util.ThreadPools");
 
     private static final int MAX_CLASS_CYCLE = 10;
 
@@ -131,7 +140,11 @@ final class ArchitectureTest {
     @ParameterizedTest
     @MethodSource("rooms")
     void keepsItsClassesInItsPackage(Room room) throws IOException {
-        assertThat(classesOf(room)).allMatch(it -> room.owns(it.name()));
+        assertThat(classesOf(room))
+                .allMatch(
+                        it ->
+                                room.owns(it.name())
+                                        || it.name().equals(REPLACED_CLASSES.get(room.folder())));
     }
 
     @ParameterizedTest

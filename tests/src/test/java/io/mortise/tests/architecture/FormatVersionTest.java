@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.directory.DataDirectory;
+import io.mortise.kernel.metadata.FeatureLevel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,7 @@ final class FormatVersionTest {
                 .isSorted()
                 .doesNotHaveDuplicates()
                 .endsWith(DataDirectory.FORMAT_VERSION);
+        assertThat(FeatureLevel.LATEST.formatVersion()).isEqualTo(DataDirectory.FORMAT_VERSION);
     }
 
     @Test

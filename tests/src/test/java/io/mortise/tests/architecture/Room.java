@@ -27,7 +27,11 @@ record Room(String folder, String root, List<String> mayUse) {
     private static final String NETTY = "io.netty.";
     private static final String JACKSON = "com.fasterxml.jackson.";
     private static final List<String> OWN_LIBRARIES =
-            List.of("io.mortise.connections.", "io.mortise.drivers.", "io.mortise.mapping.");
+            List.of(
+                    "io.mortise.connections.",
+                    "io.mortise.drivers.",
+                    "io.mortise.lake.",
+                    "io.mortise.mapping.");
     private static final List<String> FORBIDDEN =
             List.of("io.mortise.", "org.osgi.", "org.apache.felix.");
 
@@ -74,7 +78,27 @@ record Room(String folder, String root, List<String> mayUse) {
                                 "com.github.luben.zstd.",
                                 "org.roaringbitmap.",
                                 "org.xerial.snappy.")),
-                new Room("cli", "io.mortise.cli", List.of("picocli.", JACKSON, JSPECIFY)));
+                // ADR 86
+                new Room(
+                        "operator",
+                        "io.mortise.operator",
+                        List.of(
+                                "io.mortise.cli.ClusterKeyFile",
+                                "io.mortise.manifest.",
+                                "io.fabric8.kubernetes.",
+                                "io.javaoperatorsdk.",
+                                "picocli.",
+                                JACKSON,
+                                SLF4J,
+                                JSPECIFY)),
+                new Room(
+                        "manifest",
+                        "io.mortise.manifest",
+                        List.of("org.yaml.snakeyaml.", JACKSON, JSPECIFY)),
+                new Room(
+                        "cli",
+                        "io.mortise.cli",
+                        List.of("io.mortise.manifest.", "picocli.", JACKSON, JSPECIFY)));
     }
 
     /**

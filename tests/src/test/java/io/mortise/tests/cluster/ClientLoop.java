@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
  * client with a new one if a step throws.
  */
 final class ClientLoop {
-    /** Limits each publisher to about 20 steps per second. */
-    private static final Duration STEP_INTERVAL = Duration.ofMillis(50);
+    /** Limits each client between bursts to about 4 steps per second, or 20 in a deep run. */
+    private static final Duration STEP_INTERVAL =
+            Duration.ofMillis(Boolean.getBoolean("mortise.deep") ? 50 : 250);
 
     private static final Duration BURST_INTERVAL = Duration.ofMillis(1);
     private static final Duration REOPEN_INTERVAL = Duration.ofMillis(200);

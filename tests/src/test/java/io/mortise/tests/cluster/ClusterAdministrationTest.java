@@ -14,10 +14,12 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.listener.Certificates;
 import io.mortise.tests.listener.Programs;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,7 +86,8 @@ class ClusterAdministrationTest {
                   shared-admin: {protocol: admin}
                   shared-mqtt: {protocol: mqtt}
                 """
-                        .replace("@", folder + "/");
+                                .replace("@", folder + "/")
+                        + QuickPasswords.CONFIG;
         cluster =
                 new EmbeddedCluster(
                                 folder,
@@ -107,9 +110,18 @@ class ClusterAdministrationTest {
                 .isEqualTo("opening");
         assertThat(get(0, "/metrics", token(0)).body()).contains("mortise_broker_ready 0");
 
+        json(get(0, "/health/in-sync", NOBODY), 503);
         cluster.start(1);
         cluster.start(2);
         awaitAllReady();
+        for (int id : EmbeddedCluster.NODES) {
+            awaitStatus(200, id, "/health/in-sync", NOBODY);
+        }
+        Await.until(
+                "the latest feature level",
+                () ->
+                        cluster.status(0).path("featureLevel").asInt()
+                                == FeatureLevel.LATEST.number());
         int node = cluster.passive();
         for (String user : List.of("watcher", "ann")) {
             String body = "{\"password\": \"" + PASSWORD + "\"}";
@@ -340,29 +352,29 @@ class ClusterAdministrationTest {
                 .isEqualTo("active");
         awaitAlarm(last, "member-down");
 
-        cluster.stop(second);
+        cluster.stop(last);
 
-        // If the node was elected at the handover, it reopens first.
-        awaitText(last, "/health/live", "\"role\":\"passive\"", "no-leader");
-        awaitAlarm(last, "no-leader");
-        json(get(last, "/health/live", NOBODY), 200);
-        JsonNode health = json(get(last, "/health/ready", NOBODY), 503);
+        // The active node reopens. Stopping it instead would start an election by its handover.
+        awaitText(second, "/health/live", "\"role\":\"passive\"", "no-leader");
+        awaitAlarm(second, "no-leader");
+        json(get(second, "/health/live", NOBODY), 200);
+        JsonNode health = json(get(second, "/health/ready", NOBODY), 503);
         assertThat(health.path("waitingFor").toString())
                 .contains("no node of the cluster is active");
-        assertThat(get(last, "/metrics", WATCHER).body()).contains("mortise_broker_ready 0");
-        json(get(last, "/metrics", ANN), 403);
+        assertThat(get(second, "/metrics", WATCHER).body()).contains("mortise_broker_ready 0");
+        json(get(second, "/metrics", ANN), 403);
         assertThat(
-                        json(get(last, "/api/v1/cluster", WATCHER), 200)
+                        json(get(second, "/api/v1/cluster", WATCHER), 200)
                                 .at("/replication/active")
                                 .asInt())
                 .isEqualTo(-1);
-        assertThat(get(last, "/", NOBODY).body()).contains("<html");
+        assertThat(get(second, "/", NOBODY).body()).contains("<html");
         long startNanos = System.nanoTime();
         for (var refused :
                 List.of(
-                        get(last, "/api/v1/topics", token(last)),
-                        get(last, "/api/v1/cluster", session),
-                        logIn(last, "ann", PASSWORD))) {
+                        get(second, "/api/v1/topics", token(second)),
+                        get(second, "/api/v1/cluster", session),
+                        logIn(second, "ann", PASSWORD))) {
             assertThat(json(refused, 503).path("message").asText())
                     .contains("no node of the cluster is active");
         }
@@ -370,7 +382,7 @@ class ClusterAdministrationTest {
                 .isLessThan(Duration.ofSeconds(5));
 
         cluster.start(first);
-        cluster.start(second);
+        cluster.start(last);
 
         awaitAllReady();
         for (int id : EmbeddedCluster.NODES) {

@@ -15,7 +15,6 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.testing.Await;
@@ -31,6 +30,7 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,20 +136,11 @@ class ClusterDiskTest {
     }
 
     @Test
-    void aMemberCopiesLostLogsButStaysOutWithoutItsRaftLog() throws Exception {
+    void aMemberCopiesLostLogsAndMetadata() throws Exception {
         int damaged = cluster.passive();
         Path data = cluster.data(damaged);
         Await.until("a checkpoint with the record", () -> hasCheckpointed(damaged));
         cluster.stop(damaged);
-
-        Files.move(data.resolve("cluster/raft"), data.resolve("raft.away"));
-        assertRefused(damaged, "is missing, and replacing a member is not supported yet");
-        Files.move(data.resolve("raft.away"), data.resolve("cluster/raft"));
-
-        Path away = Files.move(data, data.resolveSibling("away"));
-        assertRefused(damaged, "not supported yet");
-        Files.move(data, data.resolveSibling("empty"));
-        Files.move(away, data);
 
         Files.move(data.resolve("logs"), data.resolveSibling("lost-logs"));
         Files.move(data.resolve("metadata"), data.resolveSibling("lost-metadata"));
@@ -228,6 +219,7 @@ class ClusterDiskTest {
     }
 
     @Test
+    @Tag("deep")
     void aMemberCopiesTheOlderPartOfAMovedTopicThatItHasLost() throws Exception {
         cluster.createTopic("moved", Map.of("storage.engine", "rocksdb"));
         cluster.produce("moved", List.of("in the old engine"));
@@ -255,6 +247,7 @@ class ClusterDiskTest {
     }
 
     @Test
+    @Tag("deep")
     void aMemberThatHasLostItsOldestExtentDoesNotServeUntilItIsRepaired() throws Exception {
         cluster.createTopic("long", Map.of("segment.bytes", "1048576"));
         cluster.produce("long", List.of("the oldest record" + "x".repeat(900_000)));
@@ -358,7 +351,7 @@ class ClusterDiskTest {
     }
 
     /** Changes every copy of a text in the files below a folder, and returns their number. */
-    private static int corrupt(Path folder, String text) throws IOException {
+    static int corrupt(Path folder, String text) throws IOException {
         int changed = 0;
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -387,13 +380,5 @@ class ClusterDiskTest {
         } catch (IOException notYet) {
             return false;
         }
-    }
-
-    private void assertRefused(int id, String message) throws Exception {
-        var terminated = cluster.start(id).terminated().toCompletableFuture();
-        assertThatThrownBy(() -> terminated.get(60, TimeUnit.SECONDS))
-                .hasCauseInstanceOf(RefusedException.class)
-                .hasMessageContaining(message);
-        cluster.stop(id);
     }
 }

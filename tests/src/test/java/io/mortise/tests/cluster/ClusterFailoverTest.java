@@ -12,6 +12,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,8 +28,9 @@ import java.util.concurrent.TimeUnit;
  * Kills the active node of a cluster with mutual TLS, under a Kafka producer that was started once.
  * Prints the time from each kill to the next acknowledgement.
  */
+@Tag("deep")
 class ClusterFailoverTest {
-    private static final int KILLS = Boolean.getBoolean("mortise.deep") ? 5 : 2;
+    private static final int KILLS = 5;
     private static final String TOPIC = "failover";
 
     private final List<String> acknowledged = new ArrayList<>();

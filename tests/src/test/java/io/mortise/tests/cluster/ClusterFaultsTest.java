@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.tests.cluster.History.Fault;
 import io.mortise.tests.cluster.NetworkFaults.Direction;
@@ -13,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Stock clients of all four protocols and a connector run while nodes are killed, suspended and cut
- * off. {@link HistoryChecker} has the rules that their histories must follow. The test needs root
- * for its {@link ClusterNetwork}.
+ * off, and their disks hang or lose power. {@link HistoryChecker} has the rules that their
+ * histories must follow.
  *
  * <p>The system property {@code mortise.rounds} is a number of shuffled rounds, or a
  * comma-separated list of their names. {@code mortise.seed} repeats the random choices of a run.
@@ -39,13 +41,7 @@ class ClusterFaultsTest {
 
     /** The second round has a majority only if the deposed node has rejoined. */
     private static final List<Round> DEFAULT_ROUNDS =
-            List.of(
-                    Round.SUSPEND_ACTIVE,
-                    Round.KILL_ACTIVE,
-                    Round.KILL_ALL,
-                    Round.ISOLATE_ACTIVE,
-                    Round.CUT_ONE_LINK,
-                    Round.DROP_TO_ACTIVE);
+            List.of(Round.DROP_TO_ACTIVE, Round.KILL_ACTIVE, Round.POWER_LOSS);
 
     /** These clients log each failed attempt to connect. */
     private static final List<Logger> CLIENT_LOGGERS =
@@ -64,7 +60,23 @@ class ClusterFaultsTest {
         DROP_TO_FOLLOWER,
         DROP_FROM_FOLLOWER,
         CUT_ONE_LINK,
-        FLAP_ACTIVE
+        FLAP_ACTIVE,
+        RESET_DURING_FORCE,
+        POWER_LOSS,
+        POWER_LOSS_WITH_ABSENT_NODES,
+        SLOW_ACTIVE_DISK,
+        HANG_ACTIVE_DISK,
+        HANG_FOLLOWER_DISK,
+        EMPTY_ACTIVE_DISK,
+        EMPTY_FOLLOWER_DISK,
+        KILL_BROKER_NODES,
+        SUSPEND_BROKER_NODES,
+        ISOLATE_BROKER_NODES,
+        RESET_BROKER_NODES;
+
+        boolean needsBrokerNodes() {
+            return name().endsWith("_BROKER_NODES");
+        }
     }
 
     /** The logs and the data of a failed run are kept. */
@@ -90,23 +102,83 @@ class ClusterFaultsTest {
 
     @Test
     void threeNodesKeepEveryGuaranteeThroughFaults() throws Exception {
+        check(3, rounds());
+    }
+
+    @Test
+    @Tag("deep")
+    void fiveNodesKeepEveryGuaranteeThroughFaults() throws Exception {
+        check(5, List.of(Round.POWER_LOSS_WITH_ABSENT_NODES, Round.RESET_DURING_FORCE));
+    }
+
+    @Test
+    @Tag("deep")
+    void tieredTopicsKeepEveryGuaranteeThroughFaults() throws Exception {
+        String tiering =
+                """
+                  storage-directory: {path: '%s'}
+                remoteStorage: {store: directory, cycleSeconds: 2}
+                logs: {retentionCheckSeconds: 1}
+                topics: {defaults: {remote.storage.enable: true, local.retention.ms: 0, segment.ms: 1}}
+                """
+                        .formatted(Files.createDirectory(directory.resolve("bucket")));
+        check(
+                3,
+                List.of(
+                        Round.SUSPEND_ACTIVE,
+                        Round.KILL_ACTIVE,
+                        Round.ISOLATE_ACTIVE,
+                        Round.EMPTY_FOLLOWER_DISK,
+                        Round.POWER_LOSS),
+                tiering);
+        assertThat(directory.resolve("bucket/logs")).isNotEmptyDirectory();
+    }
+
+    @Test
+    @Tag("deep")
+    void brokerNodesKeepEveryGuaranteeThroughFaults() throws Exception {
+        check(
+                3,
+                List.of(
+                        Round.RESET_BROKER_NODES,
+                        Round.KILL_ACTIVE,
+                        Round.KILL_BROKER_NODES,
+                        Round.SUSPEND_ACTIVE,
+                        Round.SUSPEND_BROKER_NODES,
+                        Round.ISOLATE_ACTIVE,
+                        Round.ISOLATE_BROKER_NODES));
+    }
+
+    private void check(int size, List<Round> rounds) throws Exception {
+        check(size, rounds, "");
+    }
+
+    private void check(int size, List<Round> rounds, String moreConfig) throws Exception {
+        int brokerNodes = rounds.stream().anyMatch(Round::needsBrokerNodes) ? 2 : 0;
+        var disks = new FaultyDisks(directory, size + brokerNodes);
         try (var postgres = new PostgresServer();
-                var network = new ClusterNetwork(directory, 3);
+                var network = new ClusterNetwork(directory, size + brokerNodes);
                 var cluster =
-                        ClusterProcesses.inNetwork(directory, network, FaultRun.BROKER_CONFIG);
+                        ClusterProcesses.inNetwork(
+                                directory,
+                                network,
+                                disks,
+                                brokerNodes,
+                                FaultRun.BROKER_CONFIG + moreConfig);
                 var run = new FaultRun(cluster)) {
             network.forwardFromNodes(postgres.port());
             network.start();
-            List<Round> rounds = rounds();
+
             System.out.println("Seed " + seed + ", rounds " + rounds + ", files in " + directory);
             cluster.start();
             run.start(postgres, directory);
             var cuts = new NetworkFaults(network, cluster, run, random);
+            var combined = new CombinedFaults(network, disks, cluster, run, random);
             for (Round round : rounds) {
-                play(round, cluster, run, cuts);
+                play(round, cluster, run, cuts, combined);
             }
             run.stopAndCheck();
-            run.compareReplicas(DEEP ? 3 : 2);
+            run.compareReplicas();
         }
     }
 
@@ -139,7 +211,8 @@ class ClusterFaultsTest {
 
     /** Returns rounds in a random order, in which all kinds are about equally frequent. */
     private List<Round> shuffledRounds(int count) {
-        List<Round> kinds = Arrays.asList(Round.values());
+        List<Round> kinds = new ArrayList<>(List.of(Round.values()));
+        kinds.removeIf(Round::needsBrokerNodes);
         Collections.shuffle(kinds, random);
         List<Round> rounds = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -153,7 +226,12 @@ class ClusterFaultsTest {
      * A round does not wait for a node that the previous one killed or suspended to rejoin, so
      * faults can overlap.
      */
-    private void play(Round round, ClusterProcesses cluster, FaultRun run, NetworkFaults cuts)
+    private void play(
+            Round round,
+            ClusterProcesses cluster,
+            FaultRun run,
+            NetworkFaults cuts,
+            CombinedFaults combined)
             throws Exception {
         long startNanos = System.nanoTime();
         int active = cluster.awaitActive();
@@ -172,8 +250,36 @@ class ClusterFaultsTest {
             case DROP_FROM_FOLLOWER -> cuts.cutOff(follower, "passive", Direction.OUTBOUND);
             case CUT_ONE_LINK -> cuts.separate(active, follower);
             case FLAP_ACTIVE -> cuts.flap(active);
+            case RESET_DURING_FORCE -> combined.resetDuringForce();
+            case POWER_LOSS -> combined.losePower(/* withAbsentNodes= */ false);
+            case POWER_LOSS_WITH_ABSENT_NODES -> combined.losePower(/* withAbsentNodes= */ true);
+            case SLOW_ACTIVE_DISK -> combined.delayActiveDisk(3_000);
+            case HANG_ACTIVE_DISK -> combined.delayActiveDisk(Long.MAX_VALUE);
+            case HANG_FOLLOWER_DISK -> combined.hangFollowerDisk();
+            case EMPTY_ACTIVE_DISK -> emptyDisk(active, cluster, run);
+            case EMPTY_FOLLOWER_DISK -> emptyDisk(follower, cluster, run);
+            case KILL_BROKER_NODES,
+                    SUSPEND_BROKER_NODES,
+                    ISOLATE_BROKER_NODES,
+                    RESET_BROKER_NODES -> {
+                for (int id : cluster.brokerNodes()) {
+                    playOnBrokerNode(round, id, cluster, run, cuts);
+                }
+            }
         }
         System.out.printf("%s took %.1f s%n", round, (System.nanoTime() - startNanos) / 1e9);
+    }
+
+    private static void playOnBrokerNode(
+            Round round, int id, ClusterProcesses cluster, FaultRun run, NetworkFaults cuts)
+            throws Exception {
+        switch (round) {
+            case KILL_BROKER_NODES -> kill(id, "broker", cluster, run);
+            case SUSPEND_BROKER_NODES -> suspend(id, "broker", cluster, run);
+            case ISOLATE_BROKER_NODES -> cuts.cutOff(id, "broker", Direction.BOTH);
+            default -> cuts.reset(id);
+        }
+        cluster.await("broker node " + id, cluster.node(id)::ready);
     }
 
     private static void killAll(ClusterProcesses cluster, FaultRun run) throws Exception {
@@ -182,6 +288,16 @@ class ClusterFaultsTest {
         Fault fault = run.recordFault("the kill of all nodes");
         cluster.start();
         run.awaitProgress(fault);
+    }
+
+    private static void emptyDisk(int id, ClusterProcesses cluster, FaultRun run) throws Exception {
+        cluster.awaitInSync();
+        run.beginBurst();
+        cluster.loseDisk(id);
+        Fault fault = run.recordFault("the loss of the disk of node " + id);
+        cluster.restart(id);
+        run.awaitProgress(fault);
+        cluster.awaitVoters(id);
     }
 
     private int follower(int active, ClusterProcesses cluster) {

@@ -256,6 +256,7 @@ class ClusterFeaturesTest {
             cluster.createTopic(name, Map.of());
             offsets.put(new TopicPartition(name, 0), new OffsetAndMetadata(7));
         }
+        cluster.awaitInSync();
         long term = cluster.active().broker().metadataQuorum().term();
         try (Admin admin = cluster.admin()) {
             admin.alterConsumerGroupOffsets("readers", offsets).all().get();
@@ -346,10 +347,10 @@ class ClusterFeaturesTest {
         Await.until(
                 "the passive node shows the active one",
                 () -> showsInSync(cluster.command(passive, "cluster status"), active, "active"));
-        assertThat(cluster.command(active, "plugin uninstall protocol-mqtt"))
-                .contains("not supported yet");
+        assertThat(cluster.command(active, "plugin uninstall storage-segment --force"))
+                .contains("no node of a cluster could continue without it");
         assertThat(cluster.command(active, "plugin stop storage-memory"))
-                .contains("not supported yet");
+                .contains("cannot be started or stopped");
     }
 
     private static boolean showsInSync(String status, int node, String role) {

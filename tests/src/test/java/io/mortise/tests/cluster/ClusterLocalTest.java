@@ -8,26 +8,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
+import io.mortise.tests.process.SharedAotCache;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 
 /** Follows what {@code mortise cluster local} prints, with kcat. */
 class ClusterLocalTest {
+    /** The four nodes need up to 35 s of CPU to start, and share the machine with other tests. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
     @Test
-    void thePrintedCommandsShowAFailover(@TempDir Path folder) throws Exception {
-        Path launcher = new BrokerProcess(folder.resolve("unused")).home().resolve("bin/mortise");
+    void thePrintedCommandsShowAFailover(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws Exception {
+        SharedAotCache.ensure(BrokerProcess.distribution());
+        Path launcher = BrokerProcess.distribution().resolve("bin/mortise");
         String environment =
                 "JAVA_HOME='%s' MORTISE_JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'"
                         .formatted(System.getProperty("java.home"));
         String command =
-                "%s exec '%s' cluster local --dir '%s' --port %d"
-                        .formatted(environment, launcher, folder, FreePorts.range(60));
-        try (var local = ChildProcess.bash(command)) {
+                "%s exec '%s' cluster local --brokers 1 --dir '%s' --port %d"
+                        .formatted(environment, launcher, folder, FreePorts.range(80));
+        try (var local =
+                new ChildProcess(new ProcessBuilder("bash", "-c", command), null, TIMEOUT)) {
             Matcher active = local.await("Node (\\d) is active. Kill it: (kill -9 \\d+)");
             ChildProcess.run(local.await("echo hello .*").group());
 

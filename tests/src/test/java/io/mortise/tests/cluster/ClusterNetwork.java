@@ -2,46 +2,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.cluster;
 
-import static java.util.Objects.requireNonNull;
-
 import io.mortise.connector.testing.TestTools;
 import io.mortise.tests.process.ChildProcess;
-
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 
 /**
  * A network for the nodes of a cluster, in which a test can drop the packets between them. Each
- * node has a Linux network namespace, and a bridge in a further namespace connects them. Creating
- * namespaces needs root.
+ * node has a Linux network namespace, and a bridge in a further namespace connects them. For users
+ * other than root, a user namespace owns them.
  *
  * <p>The test's own namespace gets no interface, address or route, so the nodes' addresses cannot
- * collide with anything. Clients connect to loopback ports, which HAProxy forwards to the same
- * loopback ports in a node's namespace. A connection to a node that is down is therefore accepted
- * and closed, rather than refused.
+ * collide with anything. Clients connect to loopback ports, which HAProxy forwards through Unix
+ * sockets to the same loopback ports in a node's namespace. A connection to a node that is down is
+ * therefore accepted and closed, rather than refused.
  *
  * <p>A link is cut by giving the sender a wrong Ethernet address for the receiver. The packets
  * leave normally and every node discards them, so neither side sees an error or a reset.
  *
- * <p>A namespace with a name would outlive a JVM that is killed. The names are therefore deleted as
- * soon as HAProxy has opened them, and each namespace is kept by a process that ends with the JVM.
+ * <p>Each namespace is kept by a process that ends with the JVM.
  */
 final class ClusterNetwork implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final boolean ROOT = System.getProperty("user.name").equals("root");
+
+    /** Stands for the bridge among the holders, and for the test among the proxies. */
+    private static final int OUTSIDE = -1;
+
     private static final String UNUSED_MAC = "02:00:00:00:ff:ff";
 
     /** The direction from one node to another. */
@@ -49,12 +46,11 @@ final class ClusterNetwork implements AutoCloseable {
 
     private final Path directory;
     private final int size;
-    private final String prefix = "mortise-test-" + UUID.randomUUID().toString().substring(0, 8);
-    private final Deque<String> names = new ArrayDeque<>();
-    private final Map<String, ChildProcess> holders = new HashMap<>();
+    private final Map<Integer, ChildProcess> holders = new HashMap<>();
+    private final Map<Integer, String> pids = new HashMap<>();
     private final Set<Link> cutLinks = new HashSet<>();
-    private final List<String> forwardings = new ArrayList<>();
-    private @Nullable ChildProcess proxy;
+    private final Map<Integer, String> proxySections = new HashMap<>();
+    private final List<ChildProcess> proxies = new ArrayList<>();
 
     /**
      * Creates the namespaces.
@@ -63,7 +59,7 @@ final class ClusterNetwork implements AutoCloseable {
      * @throws IllegalStateException if namespaces cannot be created
      */
     ClusterNetwork(Path directory, int size) throws IOException, InterruptedException {
-        TestTools.require("ip", "nsenter", "haproxy");
+        TestTools.require("ip", "ss", "nsenter", "unshare", "haproxy");
         this.directory = directory;
         this.size = size;
         try {
@@ -71,8 +67,8 @@ final class ClusterNetwork implements AutoCloseable {
         } catch (IOException failed) {
             close();
             throw new IllegalStateException(
-                    "Cannot create network namespaces. Run this test as root, on Linux with veth"
-                            + " and bridge devices. "
+                    "Cannot create network namespaces. This test needs Linux with veth and bridge"
+                            + " devices, and root, sudo or unprivileged user namespaces. "
                             + failed.getMessage(),
                     failed);
         } catch (InterruptedException | RuntimeException | Error failed) {
@@ -82,18 +78,18 @@ final class ClusterNetwork implements AutoCloseable {
     }
 
     private void create() throws IOException, InterruptedException {
-        String hub = prefix + "-bridge";
-        addNamespace(hub);
-        ip("-n " + hub + " link add hub up type bridge");
+        hold(OUTSIDE, firstNamespace());
+        run(OUTSIDE, "ip", "link add hub up type bridge");
         for (int id = 0; id < size; id++) {
-            String node = namespace(id);
-            addNamespace(node);
-            ip(
-                    "-n %s link add node%d up master hub type veth peer name peers address %s netns %s"
-                            .formatted(hub, id, mac(id), node));
-            ip("-n " + node + " address add " + address(id) + "/24 dev peers");
-            ip("-n " + node + " link set peers up");
-            ip("-n " + node + " link set lo up");
+            hold(id, words(launcher(OUTSIDE), "unshare", "--net"));
+            run(
+                    OUTSIDE,
+                    "ip",
+                    "link add node%d up master hub type veth peer name peers address %s netns %s"
+                            .formatted(id, mac(id), pids.get(id)));
+            run(id, "ip", "address add " + address(id) + "/24 dev peers");
+            run(id, "ip", "link set peers up");
+            run(id, "ip", "link set lo up");
         }
         // Without ARP, a cut in one direction cannot affect the other.
         for (int from = 0; from < size; from++) {
@@ -105,23 +101,36 @@ final class ClusterNetwork implements AutoCloseable {
         }
     }
 
-    private void addNamespace(String name) throws IOException, InterruptedException {
-        ip("netns add " + name);
-        names.push(name);
-        var builder =
-                new ProcessBuilder(
-                        program("nsenter"),
-                        "--net=/run/netns/" + name,
-                        "sh",
-                        "-c",
-                        "echo entered; exec cat");
-        var holder = new ChildProcess(builder, null, TIMEOUT, /* keepsInputOpen= */ true) {};
-        holders.put(name, holder);
-        holder.await("entered");
+    /** Returns the command that creates the bridge's namespace. */
+    private static List<String> firstNamespace() throws IOException, InterruptedException {
+        if (ROOT) {
+            return words(List.of(), "unshare", "--net");
+        }
+        String options = "--user --map-root-user --net";
+        try {
+            run(words(List.of(), "unshare", options + " true"));
+            return words(List.of(), "unshare", options);
+        } catch (IOException restricted) {
+            // Ubuntu allows user namespaces only to processes with this capability.
+            List<String> sudo =
+                    words(
+                            List.of(),
+                            "sudo",
+                            "-n setpriv --reuid=%s --regid=%s --init-groups --inh-caps=+sys_admin --ambient-caps=+sys_admin"
+                                    .formatted(
+                                            ChildProcess.run("id -u").getFirst(),
+                                            ChildProcess.run("id -g").getFirst()));
+            run(words(sudo, "unshare", options + " true"));
+            return words(sudo, "unshare", options);
+        }
     }
 
-    private String namespace(int id) {
-        return prefix + "-node" + id;
+    private void hold(int id, List<String> unshare) throws IOException, InterruptedException {
+        var builder = new ProcessBuilder(new ArrayList<>(unshare));
+        builder.command().addAll(List.of("sh", "-c", "echo $$ entered; exec cat"));
+        var holder = new ChildProcess(builder, null, TIMEOUT, /* keepsInputOpen= */ true) {};
+        holders.put(id, holder);
+        pids.put(id, holder.await("([0-9]+) entered").group(1));
     }
 
     private static String mac(int id) {
@@ -138,57 +147,76 @@ final class ClusterNetwork implements AutoCloseable {
     }
 
     /** Returns the words that run a program in a node's namespace, with the same process id. */
-    String[] launcher(int id) {
-        long pid = requireNonNull(holders.get(namespace(id))).process().pid();
-        return new String[] {program("nsenter"), "--net=/proc/" + pid + "/ns/net"};
+    List<String> launcher(int id) {
+        return words(
+                List.of(),
+                "nsenter",
+                "--target="
+                        + pids.get(id)
+                        + (ROOT ? " --net" : " --net --user --preserve-credentials"));
     }
 
     /** Makes a node's loopback port reachable for the test. Call it before {@link #start}. */
     void forwardToNode(int id, int port) {
-        forward(port, "", " namespace " + namespace(id));
+        forward(port, OUTSIDE, id);
     }
 
     /** Makes a loopback port of the test reachable for all nodes. Call it before {@link #start}. */
     void forwardFromNodes(int port) {
         for (int id = 0; id < size; id++) {
-            forward(port, " namespace " + namespace(id), "");
+            forward(port, id, OUTSIDE);
         }
     }
 
-    private void forward(int port, String bindOptions, String serverOptions) {
+    private void forward(int port, int from, int to) {
+        String name = port + "_" + from;
         String address = ClusterProcesses.HOST + ":" + port;
-        forwardings.add(
-                """
-                listen forwarding%d
-                  bind %s%s
-                  server target %s%s
-                """
-                        .formatted(
-                                forwardings.size(), address, bindOptions, address, serverOptions));
+        String socket = "unix@" + name + ".socket";
+        proxySections.merge(from, proxySection(name, address, socket), String::concat);
+        proxySections.merge(to, proxySection(name, socket, address), String::concat);
+    }
+
+    private static String proxySection(String name, String bind, String target) {
+        return "listen %s\n  bind %s\n  server target %s\n".formatted(name, bind, target);
     }
 
     /** Starts forwarding ports. */
     void start() throws IOException, InterruptedException {
-        Path config =
-                Files.writeString(
-                        directory.resolve("haproxy.cfg"),
-                        """
-                        global
-                          maxconn 1000
-                          nbthread 1
-                        defaults
-                          mode tcp
-                          retries 0
-                          timeout connect 1h
-                          timeout client 1h
-                          timeout server 1h
-                        """
-                                + String.join("", forwardings));
-        var builder = new ProcessBuilder(program("haproxy"), "-W", "-db", "-f", config.toString());
-        var started = new ChildProcess(builder, directory.resolve("haproxy.log"), TIMEOUT);
-        proxy = started;
-        started.await("Loading success");
-        deleteNames();
+        for (int id : proxySections.keySet()) {
+            startProxy(id);
+        }
+    }
+
+    private void startProxy(int id) throws IOException, InterruptedException {
+        String name = "haproxy" + id;
+        Files.writeString(
+                directory.resolve(name + ".cfg"),
+                """
+                global
+                  maxconn 1000
+                  nbthread 1
+                defaults
+                  mode tcp
+                  retries 0
+                  timeout connect 1h
+                  timeout client 1h
+                  timeout server 1h
+                """
+                        + proxySections.get(id));
+        var builder =
+                new ProcessBuilder(
+                                words(
+                                        id == OUTSIDE ? List.of() : launcher(id),
+                                        "haproxy",
+                                        "-W -db -f " + name + ".cfg"))
+                        .directory(directory.toFile());
+        proxies.add(new ChildProcess(builder, directory.resolve(name + ".log"), TIMEOUT));
+        proxies.getLast().await("Loading success");
+    }
+
+    /** Resets all connections between a node and the others. Bytes in transit are lost. */
+    void reset(int id) throws IOException, InterruptedException {
+        run(id, "ss", "--kill --tcp --numeric state connected src " + address(id));
     }
 
     /** Drops all packets on these links until {@link #heal} is called. */
@@ -208,45 +236,37 @@ final class ClusterNetwork implements AutoCloseable {
     }
 
     private void setNeighbour(Link link, String mac) throws IOException, InterruptedException {
-        ip(
-                List.of(launcher(link.from())),
+        run(
+                link.from(),
+                "ip",
                 "neighbour replace %s lladdr %s dev peers nud permanent"
                         .formatted(address(link.to()), mac));
     }
 
-    private static void ip(String arguments) throws IOException, InterruptedException {
-        ip(List.of(), arguments);
+    private void run(int id, String program, String arguments)
+            throws IOException, InterruptedException {
+        run(words(launcher(id), program, arguments));
     }
 
-    private static void ip(List<String> launcher, String arguments)
-            throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(launcher);
-        words.add(program("ip"));
-        words.addAll(List.of(arguments.split(" ")));
-        try (var ip = new ChildProcess(new ProcessBuilder(words), null, TIMEOUT)) {
-            if (ip.exitCode() != 0) {
-                throw new IOException("ip " + arguments + ": " + ip.output().strip());
+    private static void run(List<String> words) throws IOException, InterruptedException {
+        try (var child = new ChildProcess(new ProcessBuilder(words), null, TIMEOUT)) {
+            if (child.exitCode() != 0) {
+                throw new IOException(child.toString());
             }
         }
     }
 
-    private static String program(String name) {
-        return TestTools.program(name).toString();
-    }
-
-    private void deleteNames() throws IOException, InterruptedException {
-        while (!names.isEmpty()) {
-            ip("netns delete " + names.pop());
-        }
+    private static List<String> words(List<String> launcher, String program, String arguments) {
+        List<String> words = new ArrayList<>(launcher);
+        words.add(TestTools.program(program).toString());
+        words.addAll(List.of(arguments.split(" ")));
+        return words;
     }
 
     /** Removes the network. The kernel frees each namespace when its last process has ended. */
     @Override
-    public void close() throws IOException, InterruptedException {
-        if (proxy != null) {
-            proxy.close();
-        }
+    public void close() {
+        proxies.forEach(ChildProcess::close);
         holders.values().forEach(ChildProcess::close);
-        deleteNames();
     }
 }

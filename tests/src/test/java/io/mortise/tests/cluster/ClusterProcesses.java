@@ -7,10 +7,12 @@ import static java.util.stream.Collectors.joining;
 import io.mortise.cli.Main;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
+import io.mortise.tests.process.ChildProcess;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The nodes of a cluster, each a {@link BrokerProcess} on free loopback ports. A node is identified
@@ -51,6 +54,9 @@ public final class ClusterProcesses implements AutoCloseable {
 
     private final List<BrokerProcess> nodes = new ArrayList<>();
     private final List<State> states;
+    private final int members;
+    private final Path directory;
+    private final String brokerNodeConfig;
 
     /** Prepares the nodes in subfolders of {@code directory}, but does not start them. */
     public ClusterProcesses(Path directory, int size) throws IOException {
@@ -75,6 +81,13 @@ public final class ClusterProcesses implements AutoCloseable {
             String... clusterSettings)
             throws IOException {
         String section = size == 1 ? "" : clusterSection(size, peerHost, clusterSettings);
+        this.members = size;
+        this.directory = directory;
+        this.brokerNodeConfig =
+                "roles: [broker]\n"
+                        + section.replace("  peers:", "  meta:")
+                                .replaceAll("(?m)^  (?!meta:|key:).*\n", "")
+                        + moreConfig;
         for (int id = 0; id < size; id++) {
             String config = "nodeId: " + id + "\n" + section + moreConfig;
             nodes.add(new BrokerProcess(directory.resolve("node-" + id), config));
@@ -86,7 +99,12 @@ public final class ClusterProcesses implements AutoCloseable {
      * Prepares nodes that run in the namespaces of a network and use a cluster key. Their listeners
      * are reachable on loopback once the network has been started.
      */
-    static ClusterProcesses inNetwork(Path directory, ClusterNetwork network, String moreConfig)
+    static ClusterProcesses inNetwork(
+            Path directory,
+            ClusterNetwork network,
+            FaultyDisks disks,
+            int brokerNodes,
+            String moreConfig)
             throws IOException {
         Path key = directory.resolve("cluster.key");
         var printed = new StringWriter();
@@ -96,9 +114,21 @@ public final class ClusterProcesses implements AutoCloseable {
         }
         var cluster =
                 new ClusterProcesses(
-                        directory, network.size(), network::address, moreConfig, "key: " + key);
+                        directory,
+                        network.size() - brokerNodes,
+                        network::address,
+                        moreConfig,
+                        "key: " + key);
         for (int id = 0; id < network.size(); id++) {
-            cluster.node(id).under(network.launcher(id));
+            if (id >= cluster.size()) {
+                cluster.addBrokerNode();
+            }
+            cluster.node(id)
+                    .under(
+                            Stream.concat(
+                                            network.launcher(id).stream(),
+                                            disks.launcher(id).stream())
+                                    .toArray(String[]::new));
             for (int port : cluster.node(id).ports()) {
                 network.forwardToNode(id, port);
             }
@@ -124,12 +154,26 @@ public final class ClusterProcesses implements AutoCloseable {
         return section.toString();
     }
 
+    /** Prepares a broker node, and returns its index, which follows the members' ids. */
+    public int addBrokerNode() throws IOException {
+        nodes.add(new BrokerProcess(directory.resolve("node-" + nodes.size()), brokerNodeConfig));
+        states.add(State.DOWN);
+        return nodes.size() - 1;
+    }
+
+    List<Integer> brokerNodes() {
+        return IntStream.range(members, nodes.size()).boxed().toList();
+    }
+
     /** Starts every node that is down, and waits until a node is active. */
     public ClusterProcesses start() throws IOException, InterruptedException {
         for (int id : ids(State.DOWN)) {
             restart(id);
         }
         awaitActive();
+        for (int id : brokerNodes()) {
+            await("broker node " + id, node(id)::ready);
+        }
         return this;
     }
 
@@ -143,6 +187,29 @@ public final class ClusterProcesses implements AutoCloseable {
     public void kill(int id) throws InterruptedException {
         states.set(id, State.DOWN);
         node(id).kill();
+    }
+
+    /** Kills a node and takes its data directory away. */
+    public void loseDisk(int id) throws IOException, InterruptedException {
+        kill(id);
+        Path data = node(id).data();
+        Files.move(
+                data, Files.createTempDirectory(data.resolveSibling(""), "lost").resolve("data"));
+    }
+
+    /** Changes a node's mortise.yaml, for its next start. */
+    public void reconfigure(int id, String regex, String replacement) throws IOException {
+        Path file = node(id).data().resolveSibling("conf/mortise.yaml");
+        Files.writeString(file, Files.readString(file).replaceAll(regex, replacement));
+    }
+
+    /** Waits until a node sees that all members vote and are in sync, and returns its status. */
+    public String awaitVoters(int id) {
+        try {
+            return node(id).command("cluster", "status", "--wait");
+        } catch (IOException e) {
+            throw failure(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Kills all nodes. Every node is sent SIGKILL before the first is waited for. */
@@ -266,20 +333,43 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     private List<Integer> ids(State state) {
-        return IntStream.range(0, size()).filter(id -> states.get(id) == state).boxed().toList();
+        return IntStream.range(0, nodes.size())
+                .filter(id -> states.get(id) == state)
+                .boxed()
+                .toList();
     }
 
+    /** Returns the number of members. */
     public int size() {
-        return nodes.size();
+        return members;
     }
 
     public BrokerProcess node(int id) {
         return nodes.get(id);
     }
 
+    /** Returns the CPU time of each node's current process. All must be running. */
+    long[] cpuMillis() {
+        return nodes.stream()
+                .map(it -> ProcessHandle.of(it.pid()).orElseThrow().info().totalCpuDuration())
+                .mapToLong(it -> it.orElseThrow().toMillis())
+                .toArray();
+    }
+
+    /** Runs a diagnostic command in a node's JVM, and returns its output. */
+    List<String> jcmd(int id, String command) throws IOException, InterruptedException {
+        return ChildProcess.run(
+                "'%s/bin/jcmd' %d %s"
+                        .formatted(System.getProperty("java.home"), node(id).pid(), command));
+    }
+
     /** Returns one listener's port on each node, as in {@code ports(BrokerProcess::mqttPort)}. */
     public List<Integer> ports(ToIntFunction<BrokerProcess> listener) {
-        return nodes.stream().map(listener::applyAsInt).toList();
+        // Clients use only the broker nodes, if there are any.
+        return nodes.stream()
+                .skip(nodes.size() > members ? members : 0)
+                .map(listener::applyAsInt)
+                .toList();
     }
 
     /** Returns one listener's {@code host:port} on each node. */
@@ -305,7 +395,7 @@ public final class ClusterProcesses implements AutoCloseable {
     /** Returns the last lines that each node has logged in each of its lives. */
     public String logs() {
         var text = new StringBuilder();
-        for (int id = 0; id < size(); id++) {
+        for (int id = 0; id < nodes.size(); id++) {
             List<String> logs = node(id).logs();
             for (int life = 1; life <= logs.size(); life++) {
                 String state = life == logs.size() ? states.get(id).name() : "ended";

@@ -6,15 +6,19 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.cli.Main;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.process.BrokerProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -33,17 +37,18 @@ class ClusterStartTest {
     @TempDir private Path folder;
 
     @Test
-    void theDirectoryOfASingleNodeIsRefusedAndLeftUntouched() throws Exception {
-        var cluster = new EmbeddedCluster(folder, "");
-        EmbeddedCluster.builder(cluster.data(0)).start().close();
-        Map<Path, Integer> before = contents(cluster.data(0));
+    void aSingleNodeRemainsOneUntilTheOthersHaveAnswered() throws Exception {
+        try (var cluster = new EmbeddedCluster(folder, "")) {
+            cluster.startAlone(0);
+            cluster.stop(0);
 
-        assertThatThrownBy(() -> cluster.start(0))
-                .isInstanceOf(RefusedException.class)
-                .hasMessageContaining("holds the data of a single node")
-                .hasMessageContaining("empty data directory");
+            cluster.start(0);
+            assertThat(cluster.command(0, "cluster status"))
+                    .contains("all nodes must run to found the cluster");
+            cluster.stop(0);
 
-        assertThat(contents(cluster.data(0))).isEqualTo(before);
+            assertThat(cluster.startAlone(0).isActive()).isTrue();
+        }
     }
 
     @Test
@@ -86,8 +91,7 @@ class ClusterStartTest {
                 .hasMessageContaining("cluster.key")
                 .hasMessageContaining("mortise cluster key");
         assertThatThrownBy(builder::start).hasMessageContaining("absent.key");
-        assertThatThrownBy(() -> builder.restore(folder.resolve("backup")))
-                .hasMessageContaining("restoring into a cluster is not supported yet");
+
         assertThat(folder.resolve("data")).doesNotExist();
     }
 
@@ -127,7 +131,9 @@ class ClusterStartTest {
                         return null;
                     });
 
-            cluster.createTopic("afterwards", Map.of());
+            // The node serves what it can if it is elected again, so it must not be a candidate.
+            cluster.stop(blocked.get());
+            cluster.mqtt("afterwards").disconnect();
         } finally {
             supervisor.setFilter(null);
         }
@@ -144,6 +150,45 @@ class ClusterStartTest {
                     .contains("no node is active", "node 1 is unreachable");
             assertThat(cluster.command(0, "topic list"))
                     .contains("no node of the cluster is active");
+        }
+    }
+
+    @Test
+    void aNodeWhoseNameResolvesToLoopbackSaysSo() throws Exception {
+        Path hosts =
+                Files.writeString(
+                        folder.resolve("hosts"),
+                        "127.0.0.1 localhost\n127.0.1.1 a\n127.0.0.11 b\n127.0.0.12 c\n");
+        String config =
+                "cluster: {peers: ['0@a:%d', '1@b:%<d', '2@c:%<d'], key: cluster.key}\n"
+                        .formatted(FreePorts.range(2));
+        try (var node = new BrokerProcess(folder, config)) {
+            var output = new PrintWriter(new StringWriter());
+            Main.run(
+                    output,
+                    output,
+                    "cluster",
+                    "key",
+                    folder.resolve("conf/cluster.key").toString());
+            node.under("env", "MORTISE_JAVA_OPTS=-Djdk.net.hosts.file=" + hosts).launch();
+
+            Await.until("the warning", () -> node.log().contains("this node listens on 127.0.1.1"));
+        }
+    }
+
+    @Test
+    void aWrongStateIndexIsRefusedByTheCheckAndBeforeAnyElection() throws Exception {
+        String config = "state: {index: rockdb}";
+        var builder =
+                EmbeddedBroker.builder(folder.resolve("checked"))
+                        .bundles(BrokerProcess.distribution().resolve("plugins"));
+
+        assertThat(builder.config("state: {index: rocksdb}").check()).isEmpty();
+        assertThatThrownBy(builder.config(config)::check)
+                .hasMessageContaining("state.index is 'rockdb'");
+        try (var cluster = new EmbeddedCluster(folder, config)) {
+            assertThatThrownBy(() -> cluster.start(0))
+                    .hasMessageContaining("state.index is 'rockdb'");
         }
     }
 }

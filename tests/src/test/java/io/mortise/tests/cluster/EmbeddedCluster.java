@@ -3,9 +3,13 @@
 
 package io.mortise.tests.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
@@ -27,6 +31,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringSerializer;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,6 +44,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -46,11 +53,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three members of a cluster in this JVM, for tests that need no kill or that inject faults. */
-final class EmbeddedCluster implements AutoCloseable {
-    static final List<Integer> NODES = List.of(0, 1, 2);
+/**
+ * The members of a cluster in this JVM, three at first, for tests that need no kill or that inject
+ * faults.
+ */
+public final class EmbeddedCluster implements AutoCloseable {
+    public static final List<Integer> NODES = List.of(0, 1, 2);
 
     private static final List<String> PLUGINS =
             List.of(
@@ -64,9 +75,10 @@ final class EmbeddedCluster implements AutoCloseable {
     private final Path folder;
     private final String config;
     private final BiConsumer<Integer, EmbeddedBroker.Builder> customizer;
-    private String peers = "";
+    private final Map<Integer, Integer> peerPorts = new HashMap<>();
+    private final Map<Integer, String> ownConfigs = new HashMap<>();
     private String settings = "";
-    private final List<Integer> kafkaPorts = NODES.stream().map(_ -> FreePorts.next()).toList();
+    private final Map<Integer, Integer> kafkaPorts = new ConcurrentSkipListMap<>();
     private final Map<Integer, EmbeddedBroker> running = new TreeMap<>();
 
     /**
@@ -78,20 +90,33 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     /** Like the other constructor, and changes the builder of each node before it starts. */
-    EmbeddedCluster(
+    public EmbeddedCluster(
             Path folder, String config, BiConsumer<Integer, EmbeddedBroker.Builder> customizer) {
         this.folder = folder;
         this.config = config;
         this.customizer = customizer;
-        choosePeerPorts();
+        NODES.forEach(id -> kafkaPorts.put(id, FreePorts.next()));
     }
 
     /** Gives the nodes that start from now on new ports in {@code cluster.peers}. */
     void choosePeerPorts() {
-        peers =
-                NODES.stream()
-                        .map(id -> id + "@127.0.0.1:" + FreePorts.range(2))
-                        .collect(Collectors.joining(", "));
+        peerPorts.clear();
+    }
+
+    /** Returns {@code cluster.peers} of a node: the founders, and all nodes up to itself. */
+    private String peers(int nodeId) {
+        return IntStream.rangeClosed(0, Math.max(nodeId, NODES.getLast()))
+                .mapToObj(
+                        id ->
+                                id
+                                        + "@127.0.0.1:"
+                                        + peerPorts.computeIfAbsent(id, _ -> FreePorts.range(2)))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Sets further sections of one node's mortise.yaml, from its next start on. */
+    void configure(int id, String sections) {
+        ownConfigs.put(id, sections);
     }
 
     /** Makes the nodes that start from now on use TLS between them. */
@@ -108,7 +133,7 @@ final class EmbeddedCluster implements AutoCloseable {
         return this;
     }
 
-    EmbeddedCluster start() throws IOException, InterruptedException {
+    public EmbeddedCluster start() throws IOException, InterruptedException {
         for (int id : NODES) {
             start(id);
         }
@@ -117,18 +142,88 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     EmbeddedBroker start(int id) throws IOException, InterruptedException {
-        // The long timeout avoids elections while other test JVMs take the processors.
-        String section =
-                "nodeId: %d\ncluster: {peers: [%s], electionTimeoutMillis: 2000%s}\n"
-                        .formatted(id, peers, settings);
+        return run(id, member(id));
+    }
+
+    /** Starts a broker node and waits until it is ready. The caller closes it. */
+    public EmbeddedBroker startBrokerNode(int number, String sections)
+            throws IOException, InterruptedException {
         EmbeddedBroker.Builder builder =
-                builder(data(id))
-                        .port("kafka", kafkaPorts.get(id))
-                        .config(section + config.replace("$NODE", String.valueOf(id)));
-        customizer.accept(id, builder);
+                builder(data(number))
+                        .config(
+                                "roles: [broker]\ncluster: {meta: [%s]%s}\n%s"
+                                        .formatted(peers(0), settings, sections));
+        customizer.accept(number, builder);
+        EmbeddedBroker node = builder.start();
+        Await.until(
+                "a ready broker node",
+                () ->
+                        node.isActive()
+                                && active().broker().brokerNodes().stream()
+                                        .anyMatch(it -> it.id() == node.broker().self().id()));
+        return node;
+    }
+
+    /** Starts a node without the section {@code cluster}. */
+    EmbeddedBroker startAlone(int id) throws IOException, InterruptedException {
+        return run(id, configured(id, ""));
+    }
+
+    private EmbeddedBroker run(int id, EmbeddedBroker.Builder builder)
+            throws IOException, InterruptedException {
         EmbeddedBroker started = builder.start();
         running.put(id, started);
         return started;
+    }
+
+    /** Returns the builder with which {@link #start(int)} starts a node. */
+    EmbeddedBroker.Builder member(int id) {
+        // The long timeout avoids elections while other test JVMs take the processors.
+        return configured(
+                id,
+                "cluster: {peers: [%s], electionTimeoutMillis: 2000%s}\n"
+                        .formatted(peers(id), settings));
+    }
+
+    private EmbeddedBroker.Builder configured(int id, String section) {
+        String text = "nodeId: $NODE\n" + section + config + "\n" + ownConfigs.getOrDefault(id, "");
+        EmbeddedBroker.Builder builder =
+                builder(data(id))
+                        .port("kafka", kafkaPorts.computeIfAbsent(id, _ -> FreePorts.next()))
+                        .config(text.replace("$NODE", String.valueOf(id)));
+        customizer.accept(id, builder);
+        return builder;
+    }
+
+    /** Restarts a node as the manual says. */
+    void restart(int id) throws IOException, InterruptedException {
+        stop(id);
+        start(id);
+        awaitVoters(id);
+    }
+
+    /** Waits until a node sees that all members vote and are in sync, and returns their ids. */
+    List<Integer> awaitVoters(int id) {
+        String output = command(id, "cluster status --wait 180 --format json");
+        assertThat(output).startsWith("{").endsWith("}\n");
+        return parse(output)
+                .path("members")
+                .valueStream()
+                .map(it -> it.path("id").asInt())
+                .toList();
+    }
+
+    /** Stops a node and takes its data directory away, whose new path is returned. */
+    Path loseDisk(int id) throws IOException {
+        stop(id);
+        return Files.move(data(id), Files.createTempDirectory(folder, "lost").resolve("data"));
+    }
+
+    /** Waits until a node has ended by itself, and returns its reason. */
+    String awaitRefusal(int id) {
+        CompletableFuture<Void> end = node(id).terminated().toCompletableFuture();
+        Await.until("the end of node " + id, end::isDone);
+        return String.valueOf(end.exceptionNow().getMessage());
     }
 
     /** Returns a builder with the plugins that the nodes run. */
@@ -170,7 +265,7 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     /** Returns the id of a node that is not active. */
-    int passive() {
+    public int passive() {
         return (awaitActive() + 1) % NODES.size();
     }
 
@@ -178,17 +273,32 @@ final class EmbeddedCluster implements AutoCloseable {
         return requireNonNull(running.get(id));
     }
 
-    EmbeddedBroker active() {
+    public EmbeddedBroker active() {
         return requireNonNull(running.get(awaitActive()));
     }
 
-    /** Waits until all nodes have caught up with the active one. */
-    void awaitInSync() {
-        Await.until("all nodes in sync", () -> active().broker().replicas().inSync().equals(NODES));
+    /**
+     * Waits until all nodes have caught up with the active one. Each node is asked, because the
+     * others see its previous state until their next poll, even if it has restarted since.
+     */
+    public void awaitInSync() {
+        Await.until(
+                "all nodes in sync",
+                () ->
+                        active().broker().replicas().inSync().equals(NODES)
+                                && NODES.stream().allMatch(this::seesAllInSync));
+    }
+
+    private boolean seesAllInSync(int id) {
+        JsonNode status = status(id);
+        return status.path("active").asInt(-1) == awaitActive()
+                && status.path("members")
+                        .valueStream()
+                        .allMatch(it -> it.path("inSync").asBoolean());
     }
 
     /** Stops the active node, waits for its successor, and starts it again. */
-    void failOver() throws IOException, InterruptedException {
+    public void failOver() throws IOException, InterruptedException {
         awaitInSync();
         int before = awaitActive();
         stop(before);
@@ -206,6 +316,7 @@ final class EmbeddedCluster implements AutoCloseable {
         int before = awaitActive();
         if (before != id) {
             int third = 3 - before - id;
+            long term = status(before).path("term").asLong();
             stop(third);
             try {
                 createTopic("filler-" + System.nanoTime(), Map.of());
@@ -214,6 +325,9 @@ final class EmbeddedCluster implements AutoCloseable {
                 if (!(e.getCause() instanceof TopicExistsException)) {
                     throw e;
                 }
+                Await.until(
+                        "an election that explains " + e.getCause(),
+                        () -> status(awaitActive()).path("term").asLong() > term);
             }
             stop(before);
             start(third);
@@ -230,7 +344,7 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     String bootstrap() {
-        return kafkaPorts.stream()
+        return kafkaPorts.values().stream()
                 .map(port -> "127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
     }
@@ -239,10 +353,10 @@ final class EmbeddedCluster implements AutoCloseable {
         return Admin.create(Map.of("bootstrap.servers", bootstrap(), "enable.metrics.push", false));
     }
 
-    void createTopic(String name, Map<String, String> configs)
+    public void createTopic(String name, Map<String, String> configs)
             throws ExecutionException, InterruptedException {
         try (Admin admin = admin()) {
-            admin.createTopics(List.of(new NewTopic(name, 1, (short) 3).configs(configs)))
+            admin.createTopics(List.of(new NewTopic(name, 1, (short) -1).configs(configs)))
                     .all()
                     .get();
         }
@@ -344,13 +458,43 @@ final class EmbeddedCluster implements AutoCloseable {
         return output.toString();
     }
 
-    /** Returns the size of the files in a folder of a node . */
-    long bytes(int id, String below) {
-        try (Stream<Path> files = Files.walk(data(id).resolve(below))) {
-            return files.mapToLong(it -> it.toFile().isFile() ? it.toFile().length() : 0).sum();
-        } catch (IOException | UncheckedIOException deletedMeanwhile) {
-            return Long.MAX_VALUE;
+    /** Returns the cluster's status as a node sees it, which is empty while the node reopens. */
+    JsonNode status(int id) {
+        return parse(command(id, "cluster status --format json"));
+    }
+
+    private static JsonNode parse(String output) {
+        try {
+            return new ObjectMapper().readTree(output.startsWith("{") ? output : "{}");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    /** Waits until a node's checkpoint covers a record that is written to a topic now. */
+    void awaitCheckpoint(int id, String topic) throws ExecutionException, InterruptedException {
+        long before =
+                status(awaitActive()).findValues("commitIndex").stream()
+                        .mapToLong(JsonNode::asLong)
+                        .max()
+                        .orElseThrow();
+        produce(topic, List.of("checkpointed"));
+        Await.until("a checkpoint", () -> status(id).path("checkpointIndex").asLong() > before);
+    }
+
+    /** Returns the size of the files in a folder of a node. */
+    long bytes(int id, String below) {
+        File root = data(id).resolve(below).toFile();
+        assertThat(root).isDirectory();
+        return bytes(root);
+    }
+
+    /** A file that is deleted meanwhile counts as empty. */
+    private static long bytes(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(EmbeddedCluster::bytes).sum();
     }
 
     @Override

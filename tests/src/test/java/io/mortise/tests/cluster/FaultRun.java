@@ -14,12 +14,14 @@ import org.apache.kafka.common.TopicPartition;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -44,7 +46,7 @@ final class FaultRun implements AutoCloseable {
                 transactionCheckMax: 10000
             """;
 
-    private static final int MAX_HANDOVERS = 10;
+    private static final int MAX_HANDOVERS_PER_NODE = 3;
 
     private final ClusterProcesses cluster;
     private final Topics topics;
@@ -177,27 +179,27 @@ final class FaultRun implements AutoCloseable {
     }
 
     /**
-     * Stops the active node repeatedly, until the given number of nodes have served the same
-     * records at the same offsets. All nodes must be running, and the clients must have stopped.
+     * Stops the active node repeatedly, until all nodes have served the same records at the same
+     * offsets. All nodes must be running, and the clients must have stopped.
      */
-    void compareReplicas(int nodeCount) throws IOException, InterruptedException {
-        int active = cluster.awaitActive();
+    void compareReplicas() throws IOException, InterruptedException {
+        int active = cluster.awaitInSync();
         Map<IsolationLevel, Snapshot> expected = new EnumMap<>(IsolationLevel.class);
         for (IsolationLevel isolation : IsolationLevel.values()) {
             expected.put(isolation, topics.read(active, isolation));
         }
+        Queue<Integer> stopped = new ArrayDeque<>();
         Set<Integer> compared = new HashSet<>(Set.of(active));
-        for (int handovers = 0; compared.size() < nodeCount; handovers++) {
-            if (handovers == MAX_HANDOVERS) {
+        for (int handovers = 0; compared.size() < cluster.size(); handovers++) {
+            if (handovers == MAX_HANDOVERS_PER_NODE * cluster.size()) {
                 throw cluster.failure("Only the nodes " + compared + " have become active");
             }
-            // The node that was stopped before starts only now. Its log lacks the last term, so it
-            // cannot win the election, and the third node has its turn.
+            // Nodes that were stopped before start only when the majority needs them. Their logs
+            // lack the last term, so they cannot win the election, and another node has its turn.
             cluster.stop(active);
-            for (int id = 0; id < cluster.size(); id++) {
-                if (id != active && !cluster.node(id).isAlive()) {
-                    cluster.restart(id);
-                }
+            stopped.add(active);
+            if (stopped.size() > cluster.size() / 2) {
+                cluster.restart(stopped.remove());
             }
             active = cluster.awaitActive();
             for (IsolationLevel isolation : IsolationLevel.values()) {

@@ -253,7 +253,9 @@ final class KafkaWorkloads {
     private static void pollAndCommit(KafkaConsumer<String, String> consumer, Recorder recorder) {
         rewindToCommittedOffsets(consumer);
         ConsumerRecords<String, String> records = consumer.poll(POLL);
-        if (records.isEmpty()) {
+        // A fetch from the object store may have only aborted batches and markers. The position
+        // after them must be committed too, or the rewind would repeat that fetch for ever.
+        if (records.nextOffsets().isEmpty()) {
             return;
         }
         Set<TopicPartition> settled = Set.of();

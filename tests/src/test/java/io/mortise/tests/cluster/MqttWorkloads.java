@@ -73,7 +73,7 @@ final class MqttWorkloads {
         return new Workload(
                 topic,
                 publisher(topic, MqttQos.AT_LEAST_ONCE, /* retain= */ true),
-                subscriber(topic, MqttQos.AT_LEAST_ONCE),
+                retainedSubscriber(topic),
                 STORED_IN_ORDER);
     }
 
@@ -129,10 +129,35 @@ final class MqttWorkloads {
         };
     }
 
+    /**
+     * Subscribes on each connection. A busy machine may cause an election, and retained messages
+     * that are unsent when a connection ends are sent only for a new SUBSCRIBE.
+     */
+    private Client retainedSubscriber(String topic) {
+        return (loop, recorder) -> {
+            try (var session = new Session(topic + "-subscriber", recorder)) {
+                session.client.publishes(
+                        MqttGlobalPublishFilter.ALL,
+                        message ->
+                                recorder.delivered(new String(message.getPayloadAsBytes(), UTF_8)));
+                session.onConnected =
+                        () ->
+                                session.client
+                                        .subscribeWith()
+                                        .topicFilter(topic + "/#")
+                                        .qos(MqttQos.AT_LEAST_ONCE)
+                                        .send();
+                session.connect();
+                loop.idle();
+            }
+        };
+    }
+
     /** A client that resumes its session on the next node whenever it is disconnected. */
     private final class Session implements AutoCloseable {
         private final Mqtt5AsyncClient client;
         private final Recorder recorder;
+        private volatile Runnable onConnected = () -> {};
         private volatile boolean closed;
 
         Session(String clientId, Recorder recorder) {
@@ -141,6 +166,7 @@ final class MqttWorkloads {
                     Mqtt5Client.builder()
                             .identifier(clientId)
                             .transportConfig(transport(ports.getFirst()))
+                            .addConnectedListener(_ -> onConnected.run())
                             .addDisconnectedListener(this::reconnect)
                             .buildAsync();
         }

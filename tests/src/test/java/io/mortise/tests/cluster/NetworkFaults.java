@@ -148,6 +148,15 @@ final class NetworkFaults {
         awaitRecovery(fault);
     }
 
+    /** Resets a node's connections to the others several times, with messages in flight. */
+    void reset(int id) throws IOException, InterruptedException {
+        for (int i = 0; i < FLAPS; i++) {
+            run.beginBurst();
+            network.reset(id);
+        }
+        run.awaitProgress(run.recordFault("the resets of the connections of node " + id));
+    }
+
     private void pause() throws InterruptedException {
         Thread.sleep(Duration.ofMillis(random.nextInt(MIN_FLAP_MILLIS, MAX_FLAP_MILLIS)));
     }
@@ -165,7 +174,7 @@ final class NetworkFaults {
 
     private List<Link> links(int id, Direction direction) {
         List<Link> links = new ArrayList<>();
-        for (int other = 0; other < cluster.size(); other++) {
+        for (int other = 0; other < network.size(); other++) {
             if (other != id && direction != Direction.OUTBOUND) {
                 links.add(new Link(other, id));
             }

@@ -45,43 +45,56 @@ import java.util.stream.Stream;
  * its clients therefore use those ports without knowing it.
  *
  * <p>This applies to all tests if the environment variable {@value #VARIABLE} is {@code true}, and
- * otherwise to the classes that are extended with this one.
+ * otherwise to the classes that are extended with this one. With the value {@code broker}, or the
+ * extension {@link OfBrokerNode}, the clients enter through a broker node instead.
  */
-public final class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
+public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
     public static final String VARIABLE = "MORTISE_TEST_PASSIVE_ENTRY";
 
     private static final String HOST = "127.0.0.1";
     private static final int SIZE = 3;
-    private static final int ENTRY = 1;
+
+    /** Without {@code amqp-prometheus}, on which each node reports only its own figures. */
     private static final Set<String> LISTENERS =
-            Set.of(
-                    "mqtt",
-                    "kafka",
-                    "amqp",
-                    "amqp-management",
-                    "amqp-prometheus",
-                    "rocketmq",
-                    "rocketmq-grpc");
+            Set.of("mqtt", "kafka", "amqp", "amqp-management", "rocketmq", "rocketmq-grpc");
 
     /** The last cluster of each data directory, whose other nodes a restart needs again. */
     private static final Map<Path, Nodes> CLUSTERS = new ConcurrentHashMap<>();
 
-    private static volatile boolean extended;
+    private static volatile @Nullable PassiveEntry extension;
+
+    /** Runs a test class through a broker node. */
+    public static final class OfBrokerNode extends PassiveEntry {}
+
+    private static boolean usesBrokerNode() {
+        return extension instanceof OfBrokerNode || "broker".equals(System.getenv(VARIABLE));
+    }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        extended = true;
+        extension = this;
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        extended = false;
+        extension = null;
     }
 
     /** Starts a broker, as a single node unless the tests enter through a passive one. */
     public static EmbeddedBroker start(Builder builder) throws IOException, InterruptedException {
-        boolean wanted = extended || Boolean.parseBoolean(System.getenv(VARIABLE));
+        boolean wanted =
+                extension != null
+                        || usesBrokerNode()
+                        || Boolean.parseBoolean(System.getenv(VARIABLE));
         return wanted ? startInCluster(builder) : builder.start();
+    }
+
+    /** Returns the metrics of a broker, followed by those of its broker node if it has one. */
+    public static String metrics(EmbeddedBroker broker) {
+        return CLUSTERS.values().stream()
+                .filter(it -> it.running.size() > SIZE && it.running.getFirst().equals(broker))
+                .map(it -> it.running.getLast().administration().metrics())
+                .reduce(broker.administration().metrics(), String::concat);
     }
 
     /** Starts a broker as the active node of a cluster. Closing it closes the other nodes. */
@@ -124,6 +137,7 @@ public final class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
     /** The three nodes that stand in for one broker. */
     private static final class Nodes {
         final CompletableFuture<Void> stopped = new CompletableFuture<>();
+        private final int entry = usesBrokerNode() ? SIZE : 1;
         private final Builder original;
         private final Path data;
         private final Path others;
@@ -163,10 +177,17 @@ public final class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
                     running.set(active, builder(active).start());
                 }
                 EmbeddedBroker first = running.getFirst();
+                if (entry == SIZE) {
+                    running.add(builder(entry).start());
+                    Await.until("the broker node", () -> !first.broker().brokerNodes().isEmpty());
+                }
                 Await.until(
                         "the ports of the passive node",
-                        () -> running.get(ENTRY).endpoints().size() >= first.endpoints().size());
-                System.out.println("Clients enter through a passive node");
+                        () -> running.get(entry).endpoints().size() >= first.endpoints().size());
+                System.out.println(
+                        "Clients enter through a "
+                                + (entry == SIZE ? "broker" : "passive")
+                                + " node");
                 first.terminated().whenCompleteAsync((_, _) -> stop());
                 return first;
             } catch (IOException | InterruptedException | RuntimeException | Error failed) {
@@ -221,7 +242,7 @@ public final class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
             entryPorts.forEach(
                     (name, port) -> {
                         ListenerConfig listener = config.listener(name);
-                        builder.port(name, id == ENTRY ? port : 0);
+                        builder.port(name, id == entry ? port : 0);
                         if (id == 0 && listener.advertised() == null) {
                             listeners.put(
                                     name,
@@ -233,7 +254,10 @@ public final class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
                     });
             // The first node has the shortest timeout, and so usually wins the election.
             var cluster =
-                    new ClusterConfig(peers, null, id == 0 ? 2_000 : 5_000, 1 << 30, 100 << 20);
+                    id == SIZE
+                            ? ClusterConfig.ofBrokerNode(peers, null)
+                            : new ClusterConfig(
+                                    peers, null, id == 0 ? 2_000 : 5_000, 1 << 30, 100 << 20);
             return builder.config(
                     with(
                             with(with(config, "nodeId", id), "cluster", cluster),

@@ -14,6 +14,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.tests.process.KafkaRead;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -21,12 +22,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -111,12 +114,15 @@ class ReplicaCatchUpTest {
     }
 
     @Test
+    @Tag("deep")
     void aCopySurvivesARestartAndTheLossOfItsSource() throws Exception {
         cluster.start();
         int away = stopAPassiveNode();
         outlastTheRaftLog();
         cluster.start(away);
         awaitCopying(away);
+        assertThat(cluster.command(away, "cluster status --wait 0"))
+                .contains("not all nodes are in sync");
         cluster.stop(away);
 
         cluster.start(away);
@@ -128,6 +134,31 @@ class ReplicaCatchUpTest {
         cluster.start(source);
         cluster.elect(away, () -> cluster.awaitActive(id -> id == away));
         assertHasTheBulk("with two nodes");
+    }
+
+    @Test
+    @Tag("deep")
+    void aCopyFirstDeletesWhatTheClusterHasDeleted() throws Exception {
+        cluster.start();
+        cluster.createTopic("old", Map.of());
+        cluster.produce("old", Collections.nCopies(2 * BULK_RECORDS, PADDING));
+        cluster.awaitCheckpoint(cluster.passive(), "old");
+        int away = stopAPassiveNode();
+        long before = cluster.bytes(away, "logs/segment/extents");
+        try (Admin admin = cluster.admin()) {
+            admin.deleteRecords(
+                            Map.of(
+                                    new TopicPartition("old", 0),
+                                    RecordsToDelete.beforeOffset(2 * BULK_RECORDS)))
+                    .all()
+                    .get();
+        }
+        outlastTheRaftLog();
+
+        cluster.start(away);
+        awaitCopying(away);
+
+        assertThat(cluster.bytes(away, "logs/segment/extents")).isLessThan(before);
     }
 
     private int stopAPassiveNode() {

@@ -15,7 +15,7 @@ import java.lang.annotation.Target;
 @Target({ElementType.TYPE, ElementType.METHOD})
 @DisabledIfEnvironmentVariable(
         named = PassiveEntry.VARIABLE,
-        matches = "true",
+        matches = "true|broker",
         disabledReason = "It applies only to a single node")
 public @interface SingleNode {
     /** Returns the reason why the test does not apply to a cluster. */

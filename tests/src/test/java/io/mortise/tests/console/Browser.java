@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Headless Chromium on a broker's console. Its steps are in src/test/clients/console. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     static final Path ROOT = Path.of(System.getProperty("mortise.root"));
 
     /** Where the steps run, and leave a screenshot when they fail. */
@@ -34,7 +34,7 @@ final class Browser implements AutoCloseable {
     private final BufferedReader answers;
     private final Writer steps;
 
-    Browser(BrokerProcess broker) throws IOException, InterruptedException {
+    public Browser(BrokerProcess broker) throws IOException, InterruptedException {
         var builder = new ProcessBuilder(TestTools.program("node").toString(), "driver.mjs");
         builder.environment().put("CHROMIUM", TestTools.program("chromium").toString());
         builder.environment().put("URL", "http://127.0.0.1:" + broker.adminPort() + "/");
@@ -45,14 +45,14 @@ final class Browser implements AutoCloseable {
     }
 
     /** The token of the login link in what a broker or its command line printed. */
-    static String token(String printed) {
+    public static String token(String printed) {
         Matcher link = TOKEN.matcher(printed);
         assertThat(link.find()).as("a login link in: %s", printed).isTrue();
         return link.group(1);
     }
 
     /** Runs a step, which must succeed, and gives what it printed. */
-    String step(String name, Object... arguments) throws IOException {
+    public String step(String name, Object... arguments) throws IOException {
         steps.write(name);
         for (Object argument : arguments) {
             steps.write(" " + URLEncoder.encode(argument.toString(), UTF_8).replace("+", "%20"));

@@ -58,8 +58,6 @@ import java.util.stream.Stream;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class ConsoleTest {
-    private static final Path PLUGIN =
-            Browser.ROOT.resolve("tests/src/test/plugins/0.3.0/my-files.jar");
     private static final TopicPartition NUMBERS = new TopicPartition("numbers", 0);
     private static final String RIGHT_TO_LEFT = Character.toString(0x202e);
     private static final String LEVEL = "=<img src=x onerror=alert(1)>  " + RIGHT_TO_LEFT + "\"'";
@@ -160,7 +158,7 @@ final class ConsoleTest {
         browser.step(
                 "screenshots",
                 forReadme ? Browser.ROOT.resolve("docs/images") : Browser.FOLDER,
-                PLUGIN);
+                ExamplePlugin.JAR);
         load.quiet();
     }
 
@@ -304,12 +302,7 @@ final class ConsoleTest {
     @Test
     @Order(13)
     void installsUpgradesAndRemovesADroppedBundle() throws Exception {
-        Path next = Files.copy(PLUGIN, directory.resolve("next.jar"));
-        try (FileSystem jar = FileSystems.newFileSystem(next)) {
-            Path descriptor = jar.getPath("META-INF/mortise/plugin.json");
-            Files.writeString(descriptor, Files.readString(descriptor).replace("1.0.0", "1.1.0"));
-        }
-        browser.step("plugin", PLUGIN, next);
+        browser.step("plugin", ExamplePlugin.JAR, ExamplePlugin.nextVersion(directory));
     }
 
     @Test
@@ -480,5 +473,23 @@ rules: [{principal: 'User:frida', pattern: filed, operation: write}]
         browser.step("visit", "nowhere");
         broker.command("user", "delete", "ada");
         browser.step("theSessionEnds");
+    }
+
+    @Test
+    @Order(21)
+    void showsATenantsAdministratorOnlyTheTenant() throws Exception {
+        broker.command("tenant", "create", "team");
+        String printed =
+                broker.command(
+                        "user",
+                        "put",
+                        "tina@team",
+                        "--tenant=team",
+                        "--role=administrator",
+                        "--generate");
+        browser.step(
+                "aTenantsAdministrator",
+                "tina@team",
+                printed.replaceAll("(?s).*secret: (\\S+).*", "$1"));
     }
 }

@@ -6,6 +6,7 @@ package io.mortise.tests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.tests.cluster.ClusterProcesses;
+import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 
 import org.junit.jupiter.api.Test;
@@ -14,11 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 
-/** Tests the roles and alarms that the console and the command line show as nodes fail. */
+/** Tests the console in a cluster: plugins, members, and the roles and alarms as nodes fail. */
 @Timeout(600)
 class NodesPageTest {
+    private static final String PASSWORD = "a long password";
+
     @Test
     void theRolesAndAlarmsFollowTheCluster(@TempDir Path folder) throws Exception {
         try (var cluster =
@@ -27,21 +32,37 @@ class NodesPageTest {
             int killed = (active + 1) % 3;
             BrokerProcess survivor = cluster.node((active + 2) % 3);
             cluster.await("a ready passive node", survivor::ready);
-            try (var browser = new Browser(survivor)) {
-                browser.step("logInByLink", Browser.token(survivor.command("console")));
-                browser.step("aClusterInSync", active);
-            }
+            new AdminClient(survivor).call("PUT", "/users/watcher", Map.of("password", PASSWORD));
+            survivor.command(
+                    "acl add --user watcher --resource cluster --operation describe broker"
+                            .split(" "));
+            int broker = cluster.addBrokerNode();
+            cluster.start();
             try (var browser = new Browser(cluster.node(active))) {
                 browser.step("logInByLink", Browser.token(cluster.node(active).command("console")));
                 browser.step("aClusterInSync", active);
-
-                cluster.kill(killed);
-
-                browser.step("aNodeIsDown", killed);
+                browser.step("aBrokerNode");
             }
-
+            cluster.stop(broker);
+            try (var browser = new Browser(survivor)) {
+                browser.step("logInByLink", Browser.token(survivor.command("console")));
+                browser.step("aClusterInSync", active);
+                browser.step("pagesNameTheirNode", active);
+                browser.step("plugin", ExamplePlugin.JAR, ExamplePlugin.nextVersion(folder));
+                browser.step("anEngineIsRemovedButNotStopped");
+                cluster.kill(killed);
+                browser.step("aNodeIsDown", killed);
+                browser.step("aMemberIsRemoved", (active + 2) % 3, killed);
+                String token = Files.readString(survivor.data().resolve("admin.token"));
+                browser.step(
+                        "theActiveNodeDies",
+                        cluster.node(active).pid(),
+                        (active + 2) % 3,
+                        token.strip(),
+                        "watcher",
+                        PASSWORD);
+            }
             cluster.kill(active);
-
             cluster.await("the alarm", () -> status(survivor).contains("[no-leader]"));
             assertThat(status(survivor)).contains("ready     no", "[member-down]");
         }

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,9 @@ import javax.tools.ToolProvider;
 final class LauncherTest {
     private static final Path SCRIPTS =
             Path.of(System.getProperty("mortise.root"), "distribution/src/main/bin");
+
+    /** The class file of each source text, so that javac runs once for each fake program. */
+    private static final Map<String, byte[]> COMPILED = new HashMap<>();
 
     @TempDir Path folder;
     private Path home = Path.of("");
@@ -292,22 +296,27 @@ final class LauncherTest {
 
     /** A jar below lib/ with one class, whose main method has this body. */
     private void jar(String file, String pack, String type, String body) throws IOException {
-        Path sources = Files.createDirectories(folder.resolve("sources"));
         String text =
                 "package %s; public class %s { public static void main(String[] words) throws Exception { %s } }"
                         .formatted(pack, type, body);
-        Path source = Files.writeString(sources.resolve(type + ".java"), text);
-        int result =
-                ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-d", sources.toString(), source.toString());
-        assertThat(result).isZero();
         Path jar = home.resolve("lib").resolve(file);
         Files.createDirectories(jar.getParent());
         String entry = pack.replace('.', '/') + "/" + type + ".class";
+        byte[] compiled = COMPILED.get(text);
+        if (compiled == null) {
+            Path sources = Files.createDirectories(folder.resolve("sources"));
+            Path source = Files.writeString(sources.resolve(type + ".java"), text);
+            int result =
+                    ToolProvider.getSystemJavaCompiler()
+                            .run(null, null, null, "-d", sources.toString(), source.toString());
+            assertThat(result).isZero();
+            compiled = Files.readAllBytes(sources.resolve(entry));
+            COMPILED.put(text, compiled);
+        }
         try (OutputStream out = Files.newOutputStream(jar);
                 JarOutputStream classes = new JarOutputStream(out)) {
             classes.putNextEntry(new JarEntry(entry));
-            Files.copy(sources.resolve(entry), classes);
+            classes.write(compiled);
             classes.closeEntry();
         }
     }

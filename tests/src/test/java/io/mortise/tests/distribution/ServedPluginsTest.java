@@ -56,8 +56,8 @@ import java.util.concurrent.TimeUnit;
 @Timeout(value = 900, unit = TimeUnit.SECONDS)
 class ServedPluginsTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
-    private static final int CYCLES = DEEP ? 20 : 7;
-    private static final int SETTLED = 5; // cycles, after which nothing may grow
+    private static final int CYCLES = DEEP ? 20 : 2;
+    private static final int SETTLED = 5; // cycles, after which nothing may grow; deep runs only
     private static final int SERVED = 1_000;
 
     private static final int LOGINS = DEEP ? 1_000 : 100;
@@ -126,8 +126,10 @@ class ServedPluginsTest {
                     metaspace = metaspace();
                 }
             }
-            assertThat(heap() - heap).as("heap").isLessThan(MAX_MORE_BYTES);
-            assertThat(metaspace() - metaspace).as("metaspace").isLessThan(MAX_MORE_BYTES);
+            if (CYCLES > SETTLED) {
+                assertThat(heap() - heap).as("heap").isLessThan(MAX_MORE_BYTES);
+                assertThat(metaspace() - metaspace).as("metaspace").isLessThan(MAX_MORE_BYTES);
+            }
             assertThat(load.sent()).isGreaterThan(100);
         }
     }

@@ -51,7 +51,11 @@ class WaitingConnectorTest {
             try (EmbeddedBroker broker = start()) {
                 assertThat(connector(broker))
                         .contains("UNASSIGNED", "plugin connector-jdbc is stopped");
+                assertThat(ask(broker, "GET", "/api/v1/health", ""))
+                        .contains("connector-unassigned", "connector 'orders' cannot run");
                 broker.plugins().start(PLUGIN);
+                assertThat(ask(broker, "GET", "/api/v1/health", ""))
+                        .doesNotContain("connector-unassigned");
                 awaitAll(broker, postgres);
                 upgradeInTheMiddle(broker, postgres);
                 takeAwayByForce(broker, postgres);

@@ -72,6 +72,7 @@ class ConnectorCyclesTest {
                         .toList();
         assertThat(Shipped.jars("connectors"))
                 .map(it -> it.getFileName().toString())
+                .filteredOn(it -> !it.startsWith("mortise-storage-"))
                 .isNotEmpty()
                 .isSubsetOf(covered);
     }

@@ -55,6 +55,7 @@ class ConnectorOutagesTest {
     void connectorsTellOfAnOutageAndRecoverWithoutLoss() throws Exception {
         List<Route> routes =
                 Route.chosen("").stream()
+                        .filter(it -> it.server() != Server.NONE)
                         .filter(it -> it.server() != Server.FILES && !it.listens())
                         .toList();
         try (resources) {

@@ -56,11 +56,15 @@ final class Pipeline {
                                                 .replace("PORT", Integer.toString(port))));
         if (route.isSink()) {
             system.prepareSink(name);
+            settings.putAll(system.sinkSettings());
             settings.put("batch.max.records", "500");
         } else {
             settings.putAll(system.prepareSource(name));
         }
         broker.request("POST", "/topics", Map.of("name", topic, "partitions", 1));
+        if (route.isProcessor()) {
+            broker.request("POST", "/topics", Map.of("name", name + "_out", "partitions", 1));
+        }
         broker.request(
                 "POST",
                 "/connectors",
@@ -130,7 +134,12 @@ final class Pipeline {
     }
 
     private List<Integer> arrived() throws Exception {
-        List<String> texts = route.isSink() ? system.read(name) : broker.consume(topic);
+        List<String> texts;
+        if (route.isProcessor()) {
+            texts = broker.consume(name + "_out");
+        } else {
+            texts = route.isSink() ? system.read(name) : broker.consume(topic);
+        }
         return texts.stream()
                 .flatMap(it -> NUMBER.matcher(it).results())
                 .map(it -> Integer.valueOf(it.group(1)))

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /**
  * One connector with its server: an entry of a plugin's {@code src/test/routes.yaml}.
  *
- * @param name ends with {@code _sink} or {@code _source}
+ * @param name ends with {@code _sink}, {@code _source} or {@code _processor}. A processor emits to
+ *     the topic NAME_out
  * @param uses another plugin that the connector needs
  * @param once true if no record may arrive twice
  * @param listens true if the other system is the connector's client
@@ -65,7 +66,11 @@ record Route(
     }
 
     boolean isSink() {
-        return name.endsWith("_sink");
+        return name.endsWith("_sink") || isProcessor();
+    }
+
+    boolean isProcessor() {
+        return name.endsWith("_processor");
     }
 
     /** What must be installed, in this order. */

@@ -16,6 +16,8 @@ import java.util.List;
 
 /** The real servers, each with the modes in which it takes no writes. */
 enum Server {
+    /** For a processor that uses only topics. */
+    NONE,
     FILES,
     POSTGRES(Mode.READ_ONLY),
     MYSQL(Mode.READ_ONLY),
@@ -28,7 +30,8 @@ enum Server {
     RABBITMQ(Mode.FULL),
     KAFKA,
     PULSAR,
-    MINIO;
+    MINIO,
+    ICEBERG;
 
     private final List<Mode> modes;
 
@@ -43,6 +46,7 @@ enum Server {
     /** Starts a new one, which the caller closes. */
     OtherSystem start(Path brokerData) throws Exception {
         return switch (this) {
+            case NONE -> new NoSystem();
             case FILES -> new FolderSystem(brokerData.resolve("connector-file"));
             case POSTGRES -> SqlSystem.postgres();
             case MYSQL -> SqlSystem.of(MySqlServer.mysql());
@@ -56,6 +60,7 @@ enum Server {
             case KAFKA -> ofModule("kafka", "KafkaSystem");
             case PULSAR -> ofModule("pulsar", "PulsarSystem");
             case MINIO -> ofModule("s3", "S3System");
+            case ICEBERG -> new IcebergSystem(brokerData);
         };
     }
 

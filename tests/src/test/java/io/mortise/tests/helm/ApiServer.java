@@ -25,8 +25,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** Kubernetes' API server and its etcd on loopback. There are no nodes: no pod runs. */
+/** Kubernetes' API server and its etcd on loopback. {@link LocalKubernetes} adds what runs pods. */
 final class ApiServer implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     private final Deque<ServerProcess> processes = new ArrayDeque<>();
     private final String token = UUID.randomUUID().toString();
     private final int port = FreePorts.next();
@@ -46,6 +48,8 @@ final class ApiServer implements AutoCloseable {
         Files.writeString(tokens, token + ",test,1,system:masters\n");
         List<String> command =
                 List.of(
+                        "env",
+                        "GOGC=300", // Go collects garbage a third as often.
                         TestTools.program("kube-apiserver", "kubernetes-server").toString(),
                         "--etcd-servers=" + startEtcd(),
                         "--bind-address=127.0.0.1",
@@ -56,15 +60,20 @@ final class ApiServer implements AutoCloseable {
                         "--tls-private-key-file=" + tls.key(),
                         "--token-auth-file=" + tokens,
                         "--authorization-mode=RBAC",
-                        "--disable-admission-plugins=ServiceAccount",
+                        "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition",
                         "--service-account-issuer=https://127.0.0.1:" + port,
                         "--service-account-key-file=" + tls.certificate(),
                         "--service-account-signing-key-file=" + tls.key(),
                         "--service-cluster-ip-range=10.96.0.0/24");
         processes.push(ServerProcess.start(directory.resolve("api"), port, command));
         awaitReady();
+        writeKubeconfig(directory.resolve("kubeconfig"), token);
+    }
+
+    /** Writes a client's configuration for this server and the given bearer token. */
+    void writeKubeconfig(Path file, String login) throws IOException {
         Files.writeString(
-                directory.resolve("kubeconfig"),
+                file,
                 """
                 apiVersion: v1
                 kind: Config
@@ -73,7 +82,7 @@ final class ApiServer implements AutoCloseable {
                 clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
                 users: [{name: test, user: {token: "%s"}}]
                 """
-                        .formatted(port, tls.certificate(), token));
+                        .formatted(port, tls.certificate(), login));
     }
 
     private String startEtcd() throws IOException, InterruptedException {
@@ -118,7 +127,11 @@ final class ApiServer implements AutoCloseable {
         return http.send(
                 HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
                         .header("Authorization", "Bearer " + token)
-                        .header("Content-Type", "application/json")
+                        .header(
+                                "Content-Type",
+                                method.equals("PATCH")
+                                        ? "application/merge-patch+json"
+                                        : "application/json")
                         .method(method, BodyPublishers.ofString(json))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
@@ -127,12 +140,31 @@ final class ApiServer implements AutoCloseable {
     JsonNode get(String path) throws IOException, InterruptedException {
         HttpResponse<String> answer = send("GET", path, "");
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return new ObjectMapper().readTree(answer.body());
+        return JSON.readTree(answer.body());
     }
 
-    void create(String path, String json) throws IOException, InterruptedException {
+    /** Returns the object as the server has stored it. */
+    JsonNode create(String path, String json) throws IOException, InterruptedException {
         HttpResponse<String> answer = send("POST", path, json);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
+        return JSON.readTree(answer.body());
+    }
+
+    /** Applies a JSON merge patch, given as YAML. */
+    void patch(String path, String yaml) throws IOException, InterruptedException {
+        HttpResponse<String> answer = send("PATCH", path, Helm.YAML.readTree(yaml).toString());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    }
+
+    void delete(String path) throws IOException, InterruptedException {
+        HttpResponse<String> answer = send("DELETE", path, "");
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    }
+
+    boolean exists(String path) throws IOException, InterruptedException {
+        HttpResponse<String> answer = send("GET", path, "");
+        assertThat(answer.statusCode()).as(answer.body()).isIn(200, 404);
+        return answer.statusCode() == 200;
     }
 
     @Override

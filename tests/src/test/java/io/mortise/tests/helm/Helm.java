@@ -53,7 +53,13 @@ record Helm(Path directory) {
 
     /** The objects of the release {@code shop} in the namespace {@code iot}, by KIND/NAME. */
     Map<String, JsonNode> render(String values) throws IOException, InterruptedException {
-        String all = run(values, "template", "shop", CHART, "--namespace=iot");
+        return render("shop", values);
+    }
+
+    /** The same for another release. */
+    Map<String, JsonNode> render(String release, String values)
+            throws IOException, InterruptedException {
+        String all = run(values, "template", release, CHART, "--namespace=iot");
         Map<String, JsonNode> objects = new LinkedHashMap<>();
         for (JsonNode each : YAML.readerFor(JsonNode.class).<JsonNode>readValues(all).readAll()) {
             objects.put(

@@ -131,7 +131,9 @@ final class HelmChartTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "replicaCount: 3|this chart runs one node",
+                "replicaCount: 2|3 or 5 for a cluster",
+                "replicaCount: 3|cluster.existingSecret is missing",
+                "cluster: {maintenance: true}|needs replicaCount 3 or 5",
                 "replicas: 3|replicas",
                 "listeners: {mqtts: {enabled: true}}|listeners.mqtts.tlsSecret is missing",
                 "listeners: {kafka-external: {enabled: true}}|kafka-external.advertised is missing",

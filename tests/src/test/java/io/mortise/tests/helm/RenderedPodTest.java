@@ -12,6 +12,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.distribution.Shipped;
+import io.mortise.tests.process.SharedAotCache;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -163,11 +164,11 @@ final class RenderedPodTest {
     }
 
     private Process start(JsonNode container, Path log) throws IOException {
+        SharedAotCache.ensure(Shipped.home());
         var builder = new ProcessBuilder(Shipped.home().resolve("bin/mortise").toString(), "start");
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(it -> it.endsWith("_OPTIONS")); // the JVM would name them
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("MORTISE_AOT", "off");
         for (JsonNode each : container.get("env")) {
             environment.put(each.get("name").asText(), below(each.get("value").asText()));
         }

@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** The Helm chart: rendered by helm, installed into an API server, its pod started by hand. */
+/** Tests of the Helm chart and the Compose file, and a local Kubernetes in which brokers run. */
 @NullMarked
 package io.mortise.tests.helm;
 

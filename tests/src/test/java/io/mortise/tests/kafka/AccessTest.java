@@ -108,8 +108,10 @@ class AccessTest {
     void logDirectoriesAskForDescribeOnTheCluster() throws Exception {
         try (Admin root = Admin.create(login("root", "of-all"));
                 Admin alice = Admin.create(login("alice", "wonderland"))) {
-            assertThat(root.describeLogDirs(List.of(0)).allDescriptions().get().get(0)).hasSize(1);
-            assertThatThrownBy(() -> alice.describeLogDirs(List.of(0)).allDescriptions().get())
+            int id = root.describeCluster().controller().get().id();
+            assertThat(root.describeLogDirs(List.of(id)).allDescriptions().get().get(id))
+                    .hasSize(1);
+            assertThatThrownBy(() -> alice.describeLogDirs(List.of(id)).allDescriptions().get())
                     .hasCauseInstanceOf(ClusterAuthorizationException.class);
         }
     }

@@ -162,7 +162,7 @@ class AclTest {
     void whatWouldHaveNoEffectIsRefused() {
         String add = "--add --allow-principal User:dan ";
 
-        assertThat(acls.refused("--add --allow-principal Group:staff --operation Read --topic t"))
+        assertThat(acls.refused("--add --allow-principal Role:staff --operation Read --topic t"))
                 .contains("User:name");
         assertThat(acls.refused(add + "--allow-host my.example --operation Read --topic t"))
                 .contains("matches no client");

@@ -59,6 +59,15 @@ class AdminCallsTest {
 
     @Test
     void eachEngineIsALogDirectoryWithItsPartitions() throws Exception {
+        // A cluster's engines write a record after it is acknowledged.
+        TransactionClients.await(
+                "both records are written",
+                () ->
+                        directories().values().stream()
+                                .allMatch(
+                                        it ->
+                                                sizes(it).values().stream()
+                                                        .anyMatch(replica -> replica.size() > 0)));
         Map<String, LogDirDescription> directories = directories();
         assertThat(directories).containsOnlyKeys(directory("segment"), directory("memory"));
         LogDirDescription segment = directories.get(directory("segment"));
@@ -82,7 +91,9 @@ class AdminCallsTest {
 
     @Test
     void onlyThePartitionsThatAreAskedForAreDescribed() throws Exception {
-        var replica = new TopicPartitionReplica("kept", 1, 0);
+        var replica =
+                new TopicPartitionReplica(
+                        "kept", 1, admin.describeCluster().controller().get().id());
         assertThat(
                         admin.describeReplicaLogDirs(List.of(replica))
                                 .all()

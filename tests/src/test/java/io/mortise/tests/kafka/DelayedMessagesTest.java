@@ -208,14 +208,13 @@ final class DelayedMessagesTest {
                 .payload("mqtt".getBytes(UTF_8))
                 .send();
         expected.add("mqtt");
-        assertThatThrownBy(
-                        () ->
-                                device.publishWith()
-                                        .topic("slow/a")
-                                        .qos(MqttQos.AT_LEAST_ONCE)
-                                        .retain(true)
-                                        .send())
-                .hasMessageContaining("PUBACK");
+        device.publishWith()
+                .topic("slow/a")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .retain(true)
+                .payload("retained".getBytes(UTF_8))
+                .send();
+        expected.add("retained");
         device.disconnect();
         stop();
         start();
@@ -223,6 +222,7 @@ final class DelayedMessagesTest {
         List<ConsumerRecord<String, String>> records = read("slow", expected.size());
         assertThat(records).extracting(ConsumerRecord::value).isEqualTo(expected);
         assertThat(records).allMatch(it -> it.timestamp() >= sent + 1500);
+        assertThat(records.get(expected.indexOf("mqtt")).headers()).isEmpty();
     }
 
     @Test

@@ -75,11 +75,7 @@ class EveryTopicConfigTest {
                     Map.entry("index.interval.bytes", "0"),
                     Map.entry("file.delete.delay.ms", "0"),
                     Map.entry("preallocate", "true"),
-                    Map.entry("message.downconversion.enable", "true"),
-                    Map.entry("local.retention.ms", "1"),
-                    Map.entry("local.retention.bytes", "1"),
-                    Map.entry("remote.log.copy.disable", "true"),
-                    Map.entry("remote.log.delete.on.disable", "true"));
+                    Map.entry("message.downconversion.enable", "true"));
 
     /** Something done with a topic. */
     private interface Use {
@@ -157,6 +153,10 @@ class EveryTopicConfigTest {
                 "segment");
         walk.addShownBy("delivery.delay.ms", "kafka/DelayedMessagesTest");
         walk.addShownBy("retention.mode", "amqp/AcknowledgedRetentionTest");
+        walk.addShownBy("local.retention.ms", "cluster/TieredTopicTest");
+        walk.addShownBy("local.retention.bytes", "cluster/TieredClusterTest");
+        walk.addShownBy("remote.log.copy.disable", "cluster/TieredTopicTest");
+        walk.addShownBy("remote.log.delete.on.disable", "cluster/TieredTopicTest");
         walk.addShownBy("durability", "storage/DurabilityChangeTest");
         walk.add(
                 "remote.storage.enable",

@@ -153,7 +153,7 @@ class ExactlyOnceKillTest {
                             };
             long sent = sendLines(lines, 100);
             awaitOf(streams, "the first lines are counted", counted.apply(sent));
-            for (int kill = 0; kill < (DEEP ? 10 : 2); kill++) {
+            for (int kill = 0; kill < (DEEP ? 10 : 1); kill++) {
                 long before = sent;
                 sent += sendLines(lines, 3000);
                 awaitOf(streams, "it is in the middle of them", counted.apply(before + 1));

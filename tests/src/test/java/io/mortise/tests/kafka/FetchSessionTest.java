@@ -5,6 +5,7 @@ package io.mortise.tests.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -125,8 +126,8 @@ class FetchSessionTest {
     private double metric(String name) {
         Matcher line =
                 Pattern.compile("(?m)^" + name + "(?:\\{[^}]*})? (\\S+)$")
-                        .matcher(broker.broker().administration().metrics());
+                        .matcher(PassiveEntry.metrics(broker.broker()));
         assertThat(line.find()).as(name).isTrue();
-        return Double.parseDouble(line.group(1));
+        return line.reset().results().mapToDouble(it -> Double.parseDouble(it.group(1))).sum();
     }
 }

@@ -29,6 +29,7 @@ import org.apache.kafka.common.protocol.types.Struct;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -302,6 +303,16 @@ class SaslTest {
 
     @Test
     void afterHandshakeZeroMessagesComeBare() throws Exception {
+        logInWithBareMessages(Duration.ZERO);
+    }
+
+    @Test
+    @Tag("deep")
+    void aSlowClientsProofMayArriveAfterTheFirstFrameTimeout() throws Exception {
+        logInWithBareMessages(Duration.ofSeconds(13));
+    }
+
+    private void logInWithBareMessages(Duration hashing) throws Exception {
         try (var client = new SchemaClient(broker.port("kafka"), "")) {
             client.call(ApiKeys.SASL_HANDSHAKE, 0, Map.of("mechanism", SHA_256));
             var sasl =
@@ -313,6 +324,7 @@ class SaslTest {
             while (!sasl.isComplete()) {
                 client.sendFrame(message);
                 message = sasl.evaluateChallenge(client.receiveFrame());
+                Thread.sleep(sasl.isComplete() ? Duration.ZERO : hashing);
             }
 
             assertThat(

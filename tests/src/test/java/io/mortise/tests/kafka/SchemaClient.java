@@ -36,12 +36,12 @@ import java.util.stream.Stream;
  * Sends any request of any version, filled in after Kafka's schema of it: each list has one item,
  * and a field has the value that is given for its name, or else 0, false or "x".
  */
-final class SchemaClient implements AutoCloseable {
+public final class SchemaClient implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
     private final String clientId;
 
-    SchemaClient(int port, String clientId) throws IOException {
+    public SchemaClient(int port, String clientId) throws IOException {
         this.socket = new Socket("127.0.0.1", port);
         this.in = new DataInputStream(socket.getInputStream());
         this.clientId = clientId;
@@ -50,7 +50,7 @@ final class SchemaClient implements AutoCloseable {
     }
 
     /** By PLAIN, as a user of {@link SecuredBroker}. */
-    SchemaClient logIn(String user) throws IOException {
+    public SchemaClient logIn(String user) throws IOException {
         call(ApiKeys.SASL_HANDSHAKE, 1, Map.of("mechanism", "PLAIN"));
         assertThat(authenticate("\0" + user + "\0" + user + "-secret").get("error_code"))
                 .isEqualTo((short) 0);
@@ -64,7 +64,7 @@ final class SchemaClient implements AutoCloseable {
     /**
      * @param values by the fields' names; {@link Optional#empty} stands for null
      */
-    Struct call(ApiKeys api, int version, Map<String, Object> values) throws IOException {
+    public Struct call(ApiKeys api, int version, Map<String, Object> values) throws IOException {
         send(api, version, values);
         return receive(api, version);
     }
@@ -155,7 +155,7 @@ final class SchemaClient implements AutoCloseable {
     }
 
     /** The values of the fields whose names end so, at any depth. */
-    static List<Object> find(@Nullable Object value, String suffix) {
+    public static List<Object> find(@Nullable Object value, String suffix) {
         List<Object> found = new ArrayList<>();
         if (value instanceof Object[] items) {
             Stream.of(items).forEach(item -> found.addAll(find(item, suffix)));

@@ -132,12 +132,17 @@ class TopicToolsTest {
     }
 
     @Test
-    void theBrokersConfigsAreShownAndNotSet() {
-        assertThat(configs.run("--describe --broker 0 --all")).contains("num.partitions=4");
+    void theBrokersConfigsAreShownAndNotSet() throws Exception {
+        int id;
+        try (var admin = broker.admin()) {
+            id = admin.describeCluster().controller().get().id();
+        }
+        assertThat(configs.run("--describe --all --broker " + id)).contains("num.partitions=4");
         assertThat(configs.run("--describe --broker-defaults")).doesNotContain("=");
-        assertThat(configs.refused("--alter --broker 0 --add-config log.retention.ms=1"))
+        assertThat(configs.refused("--alter --add-config log.retention.ms=1 --broker " + id))
                 .contains("set retention.ms on a topic, or under topics.defaults in mortise.yaml");
-        assertThat(configs.refused("--describe --broker-logger 0")).contains("logging.properties");
+        assertThat(configs.refused("--describe --broker-logger " + id))
+                .contains("logging.properties");
     }
 
     @Test

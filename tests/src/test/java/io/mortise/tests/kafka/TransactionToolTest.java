@@ -185,7 +185,7 @@ class TransactionToolTest {
         }
         String find =
                 "find-hanging --max-transaction-timeout 0 --broker-id "
-                        + broker.broker().self().id();
+                        + root.admin.describeCluster().controller().get().id();
         await("it is found", () -> tool(find).contains("hangs 0 987654 3"));
         var wrongEpoch =
                 new AbortTransactionSpec(new TopicPartition("hangs", 0), 987_654, (short) 4, 0);

@@ -52,8 +52,8 @@ class TransactionsTest {
               ringBytes: 1MB
             """;
 
-    private KafkaBroker broker;
-    private TransactionClients clients;
+    KafkaBroker broker;
+    TransactionClients clients;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {

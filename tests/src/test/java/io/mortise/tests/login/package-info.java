@@ -1,6 +1,6 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
-/** Logins, roles, the audit log and streams of events, over HTTP. */
+/** Logins, also through a directory or a service; roles, the audit log and streams of events. */
 @NullMarked
 package io.mortise.tests.login;
 

@@ -17,6 +17,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.tests.cluster.EmbeddedCluster;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * One broker with traffic of every protocol, its statistics, and a real Prometheus that scrapes it.
@@ -63,6 +65,9 @@ class PrometheusTest {
             """;
 
     private final HttpClient http = HttpClient.newHttpClient();
+    private final List<Integer> memberPorts =
+            EmbeddedCluster.NODES.stream().map(_ -> FreePorts.next()).toList();
+    private EmbeddedCluster cluster;
     private WatchedBroker broker;
     private ServerProcess prometheus;
     private int prometheusPort;
@@ -102,6 +107,20 @@ class PrometheusTest {
                                 .config(config)
                                 .users(UsersFile.read("users.yaml", USERS))
                                 .start());
+        UsersFile users = UsersFile.read("users.yaml", USERS);
+        cluster =
+                new EmbeddedCluster(
+                                home.resolve("cluster"),
+                                "plugins: {auth-builtin: {iterations: 10000}}",
+                                (id, builder) ->
+                                        builder.plugins(
+                                                        "storage-segment",
+                                                        "auth-builtin",
+                                                        "admin-http",
+                                                        "protocol-kafka")
+                                                .users(users)
+                                                .port("admin", memberPorts.get(id)))
+                        .start();
         startPrometheus(Files.createDirectory(home.resolve("prometheus")));
         useMqtt();
         useKafka();
@@ -121,7 +140,7 @@ class PrometheusTest {
         String config =
                 Files.readString(SHIPPED.resolve("prometheus.yml"))
                         .replace("15s", "1s")
-                        .replace("localhost:8080", "127.0.0.1:" + broker.embedded().port("admin"));
+                        .replace("localhost:8080", singleNode() + "\", \"" + members("\", \""));
         Files.writeString(folder.resolve("prometheus.yml"), config);
         Files.writeString(folder.resolve("password"), "secret\n");
         Files.copy(SHIPPED.resolve("alerts.yml"), folder.resolve("alerts.yml"));
@@ -135,6 +154,16 @@ class PrometheusTest {
                                 "--config.file=prometheus.yml",
                                 "--storage.tsdb.path=tsdb",
                                 "--web.listen-address=127.0.0.1:" + prometheusPort));
+    }
+
+    private String singleNode() {
+        return "127.0.0.1:" + broker.embedded().port("admin");
+    }
+
+    private String members(String separator) {
+        return memberPorts.stream()
+                .map(it -> "127.0.0.1:" + it)
+                .collect(Collectors.joining(separator));
     }
 
     private static String lines() {
@@ -181,6 +210,7 @@ class PrometheusTest {
     @AfterAll
     void stop() throws Exception {
         try (http;
+                var _ = cluster;
                 var _ = broker) {
             if (prometheus != null) {
                 prometheus.kill();
@@ -276,19 +306,37 @@ class PrometheusTest {
             }
         }
         assertThat(expressions).hasSizeGreaterThan(50);
-        Await.until("Prometheus scrapes", () -> givesData("up == 1"));
+        Await.until("Prometheus scrapes", () -> givesData("sum(up) == 4"));
+        cluster.createTopic("timed-between-two-scrapes", Map.of());
         String write =
                 "{\"topic\": \"plant\", \"value\": \"so that a write is timed between two"
                         + " scrapes\"}";
         assertThat(broker.ask("POST", "/messages", Map.of(), write).status()).isEqualTo(200);
 
         for (String expression : expressions) {
-            String query = expression.replace("$instance", ".*").replace("$__rate_interval", "5m");
+            String instances =
+                    expression.contains("mortise_cluster_") ? members("|") : singleNode();
+            String query =
+                    expression.replace("$instance", instances).replace("$__rate_interval", "5m");
             Await.until(query, () -> givesData(query));
         }
     }
 
     /** As the user of Prometheus, when connector and group are there. */
+    @Test
+    void replicationMetricsDescribeTheCluster() {
+        for (String query :
+                List.of(
+                        "sum(mortise_cluster_role{role='active'}) == 1",
+                        "sum(mortise_cluster_role{role='passive'}) == 2",
+                        "count(mortise_cluster_tolerated_failures == 1) == 3",
+                        "count(mortise_cluster_lag_entries == 0) == 9",
+                        "count(mortise_cluster_elections_total > 0) == 3",
+                        "count(mortise_cluster_raft_log_bytes > 0) == 3")) {
+            Await.until(query, () -> givesData(query));
+        }
+    }
+
     private String scrape() {
         Await.until(
                 "a connector",

@@ -146,6 +146,13 @@ final class CodecClient implements AutoCloseable {
         }
     }
 
+    /** Reads one chunk without decoding it, if any bytes have arrived. */
+    void readAvailable() throws IOException {
+        if (socket.getInputStream().available() > 0) {
+            fill();
+        }
+    }
+
     private void fill() throws IOException {
         int read = socket.getInputStream().read(chunk);
         if (read < 0) {

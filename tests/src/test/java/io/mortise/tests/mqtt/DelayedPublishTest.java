@@ -22,15 +22,21 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAck;
 import io.mortise.protocol.mqtt.codec.Acknowledgement;
 import io.mortise.protocol.mqtt.codec.PacketType;
 import io.mortise.protocol.mqtt.codec.Publish;
+import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.testing.Await;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Publishes to {@code $delayed/SECONDS/topic}. */
 class DelayedPublishTest {
@@ -78,33 +84,26 @@ class DelayedPublishTest {
     void refusalsNameTheirReason(@TempDir Path data) throws Exception {
         try (MqttBroker broker = MqttBroker.start(data, "heldMessages: {maxPerTopic: 1}")) {
             Mqtt5BlockingClient client = Clients.connected(broker.mqttPort(), "client");
-            assertThat(refusal(client, "$delayed/soon/jobs", false))
-                    .contains("$delayed/SECONDS/TOPIC");
-            assertThat(refusal(client, "$delayed/5/", false)).contains("$delayed/SECONDS/TOPIC");
-            assertThat(refusal(client, "$delayed/40000000/jobs", false)).contains("366 days");
-            assertThat(refusal(client, "$delayed/99999999999999999999999/jobs", false))
+            assertThat(refusal(client, "$delayed/soon/jobs")).contains("$delayed/SECONDS/TOPIC");
+            assertThat(refusal(client, "$delayed/5/")).contains("$delayed/SECONDS/TOPIC");
+            assertThat(refusal(client, "$delayed/40000000/jobs")).contains("366 days");
+            assertThat(refusal(client, "$delayed/99999999999999999999999/jobs"))
                     .contains("366 days");
-            assertThat(refusal(client, "$delayed/5/$delayed/5/jobs", false))
-                    .contains("cannot be delayed");
-            assertThat(refusal(client, "$delayed/5/jobs", true)).contains("cannot be retained");
+            assertThat(refusal(client, "$delayed/5/$delayed/5/jobs")).contains("cannot be delayed");
+
             publish(client, "$delayed/600/jobs", 1, "fits");
-            assertThat(refusal(client, "$delayed/600/jobs", false))
+            assertThat(refusal(client, "$delayed/600/jobs"))
                     .startsWith("QUOTA_EXCEEDED")
                     .contains("maxPerTopic");
             client.disconnect();
         }
     }
 
-    private static String refusal(Mqtt5BlockingClient client, String topic, boolean retain) {
+    private static String refusal(Mqtt5BlockingClient client, String topic) {
         Mqtt5PubAck answer =
                 catchThrowableOfType(
                                 Mqtt5PubAckException.class,
-                                () ->
-                                        client.publishWith()
-                                                .topic(topic)
-                                                .qos(Clients.qos(1))
-                                                .retain(retain)
-                                                .send())
+                                () -> client.publishWith().topic(topic).qos(Clients.qos(1)).send())
                         .getMqttMessage();
         return answer.getReasonCode() + " " + answer.getReasonString().orElseThrow();
     }
@@ -139,6 +138,31 @@ class DelayedPublishTest {
                 sender.acknowledge(PacketType.PUBREL, 7);
                 assertThat(((Acknowledgement) sender.receive()).type())
                         .isEqualTo(PacketType.PUBCOMP);
+            }
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void concurrentLargeMessagesWaitInsteadOfBeingRefused(@TempDir Path data) throws Exception {
+        byte[] payload = new byte[8 << 20];
+        try (MqttBroker broker = MqttBroker.start(data);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<ReasonCode>> answers = new ArrayList<>();
+            for (int i = 0; i < 12; i++) {
+                answers.add(
+                        threads.submit(
+                                () -> {
+                                    try (CodecClient client =
+                                            CodecClient.connectV5(broker.mqttPort())) {
+                                        client.open("", true);
+                                        client.publish("$delayed/600/jobs", 1, 1, payload);
+                                        return ((Acknowledgement) client.receive()).reason();
+                                    }
+                                }));
+            }
+            for (Future<ReasonCode> answer : answers) {
+                assertThat(answer.get()).isEqualTo(ReasonCode.SUCCESS);
             }
         }
     }

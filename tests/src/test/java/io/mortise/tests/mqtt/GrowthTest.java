@@ -102,6 +102,7 @@ final class GrowthTest {
 
     /** The fleet stays connected, as after a failover, while other devices keep publishing. */
     @Test
+    @Tag("deep")
     void aFleetThatReturnsAtOnceIsNotRefused() throws Exception {
         int topics = DEEP ? 1_000 : 50;
         int sessions = DEEP ? 10_000 : 500;

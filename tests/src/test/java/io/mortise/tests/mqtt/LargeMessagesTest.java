@@ -15,15 +15,20 @@ import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 
+import io.mortise.protocol.mqtt.codec.ProtocolVersion;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 
 /** Messages at the broker's default limits. */
@@ -85,6 +90,36 @@ class LargeMessagesTest {
                 assertThat(Arrays.mismatch(retained.getPayloadAsBytes(), payload)).isEqualTo(-1);
             }
             back.disconnect();
+        }
+    }
+
+    @Test
+    @Tag("deep")
+    void steadyReadersStayWhileTheMemoryForLargePayloadsIsUsedUp(@TempDir Path data)
+            throws Exception {
+        byte[] payload = new byte[15 << 20];
+        List<CodecClient> devices = new ArrayList<>();
+        try (MqttBroker broker = MqttBroker.start(data)) {
+            while (devices.size() <= Runtime.getRuntime().maxMemory() / 4 / payload.length) {
+                CodecClient device =
+                        CodecClient.connect(ProtocolVersion.V5, broker.mqttPort(), 8_192, 65_536);
+                devices.add(device);
+                device.open("", true);
+                device.subscribe("ota", 1);
+            }
+            devices.getFirst().publish("ota", 1, 1, payload);
+            Await.until("a delivery", () -> broker.metric("mortise_mqtt_deliveries_total") > 0);
+            for (int i = 0; i < 130; i++) {
+                for (CodecClient device : devices) {
+                    device.readAvailable();
+                }
+                Thread.sleep(100); // The devices read 80 KB/s.
+            }
+            assertThat(broker.metric("mortise_mqtt_connections")).isEqualTo(devices.size());
+        } finally {
+            for (CodecClient device : devices) {
+                device.close();
+            }
         }
     }
 }

@@ -60,8 +60,7 @@ final class MqttBroker implements AutoCloseable {
 
     /** The value of a metric without labels; 0 if there is none. */
     double metric(String name) {
-        return broker.administration()
-                .metrics()
+        return PassiveEntry.metrics(broker)
                 .lines()
                 .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))

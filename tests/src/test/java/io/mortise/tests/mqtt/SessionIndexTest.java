@@ -104,7 +104,6 @@ class SessionIndexTest {
     }
 
     @Test
-    @SingleNode("A member finds the error only when it is elected")
     void anEngineThatIsNotThereIsRefused() {
         assertThatThrownBy(() -> start(data, ROCKSDB, "protocol-mqtt", "storage-segment"))
                 .isInstanceOf(RefusedException.class)

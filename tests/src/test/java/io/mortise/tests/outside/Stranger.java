@@ -62,7 +62,7 @@ final class Stranger {
                 "-DarchetypeVersion=" + version,
                 "-DgroupId=com.example",
                 "-DartifactId=" + artifactId,
-                "-Dpackage=com.example." + kind,
+                "-Dpackage=com.example." + kind.replace("-", ""),
                 "-Dkind=" + kind);
         Path project = folder.resolve(artifactId);
         assertThat(project.resolve("kinds")).doesNotExist();

@@ -10,6 +10,7 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.BundleFile;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.distribution.Shipped;
 
@@ -21,6 +22,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -30,29 +32,48 @@ import java.util.List;
  * OlderPluginsTest}.
  */
 class StrangersPluginsTest {
+    /**
+     * The default run omits the authenticator and the storage engine. They use stable packages of
+     * the SPI, and {@link OlderPluginsTest} installs and uses those of each release.
+     */
+    private static final boolean ALL_KINDS =
+            Boolean.getBoolean("mortise.deep")
+                    || !System.getProperty("mortise.plugins", "").isEmpty();
+
     @TempDir private Path folder;
 
     @Test
     void areMadeFromTheArchetypeAndInstalledHot() throws Exception {
         var stranger = new Stranger(Files.createDirectory(folder.resolve("outside")));
-        List<Path> jars =
-                List.of(
-                        stranger.generate("auth", "my-keys"),
-                        stranger.generate("connector", "my-files"),
-                        stranger.generate("protocol", "my-lines"),
-                        stranger.generate("storage", "my-storage"));
+        Path protocol = stranger.generate("protocol", "my-lines");
+        List<Path> jars = new ArrayList<>();
+        if (ALL_KINDS) {
+            jars.add(stranger.generate("auth", "my-keys"));
+            jars.add(stranger.generate("storage", "my-storage"));
+        }
+        jars.add(stranger.generate("connector", "my-files"));
+        jars.add(protocol);
+        jars.add(stranger.generate("object-store", "my-objects"));
         stranger.build();
         try (EmbeddedBroker broker =
                 EmbeddedBroker.builder(folder.resolve("data"))
                         .bundles(Shipped.home().resolve("plugins"))
+                        .config(
+                                "remoteStorage: {store: my-objects}\nplugins: {my-objects: {path: '%s'}}"
+                                        .formatted(Files.createDirectory(folder.resolve("bucket"))))
                         .start()) {
             for (Path jar : jars) {
                 install(broker, jar);
             }
             assertThat(broker.port("my-lines")).isPositive();
-            StoredTopic.check(broker, "my-storage");
+            if (ALL_KINDS) {
+                StoredTopic.check(broker, "my-storage");
+            }
+            Await.until(
+                    "a backup in the new store",
+                    () -> Files.exists(folder.resolve("bucket/backups")));
         }
-        publishThroughAPassiveNode(jars.get(2));
+        publishThroughAPassiveNode(protocol);
     }
 
     /** A passive node relays a protocol that it does not run. */

@@ -31,6 +31,10 @@ final class ImageTest {
             List<String> manual = Packages.manual(heading);
             Path tar = Packages.namedIn(manual.get(0));
             String name = manual.get(1).substring(manual.get(1).lastIndexOf(' ') + 1);
+            return unpack(tar, name);
+        }
+
+        static Image unpack(Path tar, String name) throws Exception {
             Path folder = Files.createTempDirectory(Packages.scratch(), "image");
             String config =
                     Command.shell(
@@ -139,6 +143,44 @@ final class ImageTest {
             }
 
             assertThat(guest.client(KCAT + "given -C -t t -e -q").succeeds().lines()).hasSize(3);
+        }
+    }
+
+    @Test
+    void theOperatorsFileNamesItsImageWhichStarts() throws Exception {
+        Guest.assumeRoot();
+        String base = "mortise-operator-" + Packages.VERSION;
+        String name = "mortise-operator:" + Packages.VERSION;
+        assertThat(Packages.folder().resolve(base + ".yaml"))
+                .content()
+                .contains("kind: CustomResourceDefinition", "image: " + name + "\n");
+        Image image =
+                Image.unpack(
+                        Packages.folder()
+                                .resolve(
+                                        base
+                                                + "-image-"
+                                                + Command.shell("uname -m").strip()
+                                                + ".tar"),
+                        name);
+        assertThat(image.user()).isEqualTo("10001:10001");
+        assertThat(image.config().has("Healthcheck")).isFalse();
+        assertThat(image.root().resolve("opt/mortise/licenses/THIRD-PARTY.txt"))
+                .content()
+                .contains("operator-framework-core");
+        // The guest has a network of its own, in which nothing listens.
+        image.mount(
+                "/etc/kubeconfig",
+                """
+                current-context: test
+                contexts: [{name: test, context: {cluster: test}}]
+                clusters: [{name: test, cluster: {server: "https://127.0.0.1:6443"}}]
+                """);
+        List<String> command = image.list("/Entrypoint");
+        command.add("--kubeconfig=/etc/kubeconfig");
+
+        try (var guest = new Guest(image.root(), image.user(), "/", image.list("/Env"), command)) {
+            assertThat(guest.first().fails()).contains("mortiseclusters", "ConnectException");
         }
     }
 

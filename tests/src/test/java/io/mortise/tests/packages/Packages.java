@@ -59,7 +59,7 @@ final class Packages {
                 ROOT.resolve("distribution/packages/build"),
                 out,
                 Boolean.getBoolean("mortise.deep")
-                        ? "tar core portable deb image slim chart"
+                        ? "tar core portable deb image slim chart operator"
                         : "tar core deb",
                 scratch());
         return out;

@@ -40,6 +40,8 @@ import java.util.concurrent.TimeoutException;
 /** Upgrades of the bundles that are shipped, beside MQTT clients that must not notice. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
 class ShippedUpgradesTest {
+    private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
+
     @TempDir Path data;
     private final ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
 
@@ -60,7 +62,7 @@ class ShippedUpgradesTest {
                 MqttLoad load = new MqttLoad(broker.port("mqtt"))) {
             int port = broker.port("kafka");
             serveKafka(broker, 0);
-            for (int round = 0; round < 3; round++) {
+            for (int round = 0; round < (DEEP ? 3 : 1); round++) {
                 try (InputStream jar = Files.newInputStream(bundle("protocol-kafka"))) {
                     PluginStatus status = broker.plugins().upgrade(broker.plugins().receive(jar));
                     assertThat(status.state()).isEqualTo(PluginState.ACTIVE);
@@ -96,7 +98,7 @@ class ShippedUpgradesTest {
                                 new StringDeserializer(),
                                 new StringDeserializer())) {
             producer.initTransactions();
-            for (int round = 1; round <= 2; round++) {
+            for (int round = 1; round <= (DEEP ? 2 : 1); round++) {
                 producer.beginTransaction();
                 producer.send(new ProducerRecord<>(partition.topic(), 0, "k", "v")).get();
                 producer.sendOffsetsToTransaction(

@@ -19,8 +19,14 @@ public final class Tokens {
 
     /** A token that is its user's for so long. */
     public static String token(String user, long seconds) throws GeneralSecurityException {
+        return token(user, seconds, "");
+    }
+
+    /** The same with further claims, which are JSON members that each end with a comma. */
+    public static String token(String user, long seconds, String more)
+            throws GeneralSecurityException {
         long expiry = System.currentTimeMillis() / 1_000 + seconds;
-        String claims = "{\"sub\":\"" + user + "\",\"exp\":" + expiry + "}";
+        String claims = "{" + more + "\"sub\":\"" + user + "\",\"exp\":" + expiry + "}";
         String signed = base64("{\"alg\":\"HS256\"}") + "." + base64(claims);
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(SECRET.getBytes(UTF_8), "HmacSHA256"));

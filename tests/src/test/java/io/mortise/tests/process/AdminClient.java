@@ -19,22 +19,22 @@ import java.nio.file.Files;
 import java.util.Map;
 
 /** Calls the HTTP API of a running {@link BrokerProcess} with its admin token. */
-final class AdminClient {
+public final class AdminClient {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final BrokerProcess broker;
 
-    AdminClient(BrokerProcess broker) {
+    public AdminClient(BrokerProcess broker) {
         this.broker = broker;
     }
 
     /** Sends a request without a body to a path below {@code /api/v1}. It must succeed. */
-    JsonNode call(String method, String path) {
+    public JsonNode call(String method, String path) {
         return parse(send(method, "/api/v1" + path, ""));
     }
 
     /** Sends a request with a JSON body to a path below {@code /api/v1}. It must succeed. */
-    JsonNode call(String method, String path, Map<String, ?> body) {
+    public JsonNode call(String method, String path, Map<String, ?> body) {
         return parse(send(method, "/api/v1" + path, JSON.valueToTree(body).toString()));
     }
 
@@ -47,7 +47,7 @@ final class AdminClient {
     }
 
     /** Returns the number of offsets in all partitions of a topic, or 0 if it does not exist. */
-    long recordCount(String topic) {
+    public long recordCount(String topic) {
         if (!call("GET", "/topics").findValuesAsText("name").contains(topic)) {
             return 0;
         }
@@ -61,7 +61,7 @@ final class AdminClient {
     }
 
     /** Returns the value of a metric, whose name includes its labels, if any. */
-    double metric(String name) {
+    public double metric(String name) {
         return send("GET", "/metrics", "")
                 .lines()
                 .filter(line -> line.startsWith(name + " "))

@@ -11,10 +11,10 @@ import io.mortise.spi.testing.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +37,13 @@ public final class BrokerProcess implements AutoCloseable {
 
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(90);
+    private static final int PROBE_TIMEOUT_MILLIS = 2_000;
 
     /** RocketMQ's VIP channel is this far below its port. */
     private static final int VIP_PORT_OFFSET = 2;
 
     private final Path directory;
-    private final Path home;
+    private Path home;
     private final int mqttPort;
     private final int kafkaPort;
     private final int adminPort;
@@ -88,7 +89,7 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /** Of this version: those of earlier builds may lie beside it. */
-    static Path distribution() throws IOException {
+    public static Path distribution() throws IOException {
         String name = "mortise-" + System.getProperty("mortise.version");
         Path built = Path.of("..", "distribution", "target", name).toAbsolutePath().normalize();
         if (!Files.isExecutable(built.resolve("bin/mortise"))) {
@@ -153,7 +154,7 @@ public final class BrokerProcess implements AutoCloseable {
                 process.destroyForcibly();
                 throw new IOException("the broker did not become ready:\n" + log());
             }
-            TimeUnit.MILLISECONDS.sleep(20);
+            TimeUnit.MILLISECONDS.sleep(50);
         }
         return this;
     }
@@ -209,14 +210,19 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /** Returns true if the admin port answers that the broker is ready. */
-    public boolean ready() throws InterruptedException {
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpRequest request =
-                    HttpRequest.newBuilder(
-                                    URI.create("http://127.0.0.1:" + adminPort + "/health/ready"))
-                            .timeout(Duration.ofSeconds(2))
-                            .build();
-            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+    public boolean ready() {
+        try {
+            // Callers poll this. An HttpClient would start threads for every attempt.
+            URL url = URI.create("http://127.0.0.1:" + adminPort + "/health/ready").toURL();
+            var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(PROBE_TIMEOUT_MILLIS);
+            connection.setReadTimeout(PROBE_TIMEOUT_MILLIS);
+            connection.setRequestProperty("Connection", "close");
+            try {
+                return connection.getResponseCode() == 200;
+            } finally {
+                connection.disconnect();
+            }
         } catch (IOException e) {
             return false; // not listening yet
         }
@@ -327,6 +333,7 @@ public final class BrokerProcess implements AutoCloseable {
         whole.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(whole).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("MORTISE_CONF", directory.resolve("conf").toString());
         builder.environment().put("MORTISE_DATA", data().toString());
         Process command = builder.start();
         String said = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -339,6 +346,11 @@ public final class BrokerProcess implements AutoCloseable {
     /** The unpacked distribution. */
     public Path home() {
         return home;
+    }
+
+    /** Makes the next start use another distribution. */
+    public void installFrom(Path distribution) {
+        home = distribution;
     }
 
     /** The data directory. */

@@ -9,6 +9,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -21,16 +22,29 @@ public final class KafkaRead {
 
     /** Every record of a topic from its beginning to its end as of now, in order per partition. */
     public static List<ConsumerRecord<String, String>> all(String bootstrap, String topic) {
+        return all(Map.of("bootstrap.servers", bootstrap), topic);
+    }
+
+    /** The same with the client's settings, for a broker that needs a login. */
+    public static List<ConsumerRecord<String, String>> all(
+            Map<String, Object> connection, String topic) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        each(bootstrap, topic, records::add);
+        each(connection, topic, records::add);
         return records;
     }
 
     /** As {@link #all}, for topics that are too large to be held. */
     public static void each(
             String bootstrap, String topic, Consumer<ConsumerRecord<String, String>> reader) {
-        Map<String, Object> config =
-                Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "earliest");
+        each(Map.of("bootstrap.servers", bootstrap), topic, reader);
+    }
+
+    private static void each(
+            Map<String, Object> connection,
+            String topic,
+            Consumer<ConsumerRecord<String, String>> reader) {
+        Map<String, Object> config = new HashMap<>(connection);
+        config.put("auto.offset.reset", "earliest");
         try (var consumer =
                 new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             List<TopicPartition> partitions =

@@ -97,7 +97,7 @@ final class KeptSecurity implements KeptFeature {
         logIn("SCRAM-SHA-256", "bob", PASSWORD);
         logIn("SCRAM-SHA-512", "ann", "pass1word"); // KeptData set it with the command line.
         assertThatThrownBy(() -> logIn("SCRAM-SHA-256", "bob", "wrong"))
-                .hasCauseInstanceOf(SaslAuthenticationException.class);
+                .isInstanceOf(SaslAuthenticationException.class);
         try (Admin admin = kafka.admin()) {
             assertThat(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get())
                     .isEqualTo(QUOTAS);
@@ -141,9 +141,14 @@ final class KeptSecurity implements KeptFeature {
                         "sasl.mechanism",
                         mechanism,
                         "sasl.jaas.config",
-                        jaas);
-        try (Admin admin = Admin.create(kafka.config(settings))) {
-            assertThat(admin.listTopics().names().get()).contains("orders");
+                        jaas,
+                        "socket.connection.setup.timeout.ms",
+                        "30000",
+                        "enable.idempotence",
+                        "false");
+        // A login takes this JVM seconds with the fixture's iterations, so use one connection.
+        try (var producer = kafka.producer(settings)) {
+            assertThat(producer.partitionsFor("orders")).isNotEmpty();
         }
     }
 }

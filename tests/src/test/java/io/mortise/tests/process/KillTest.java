@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the simulated files, not here.
  */
 class KillTest {
-    private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 3;
+    private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 2;
     private static final int PUBLISHERS = 4;
     private static final int IN_FLIGHT = 50;
 

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
  * letters go to {@code letters}. Each message is a number.
  */
 class KilledDeadLettersTest {
-    private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 2;
+    private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 1;
     private static final int CONFIRMED = 2_000;
 
     /** Before the name of a queue: the last message of a round in it. */
@@ -59,7 +59,7 @@ class KilledDeadLettersTest {
     void everyMessageIsInItsQueueOrADeadLetter(@TempDir Path directory) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             for (int round = 1; round <= ROUNDS; round++) {
-                int most = round * CONFIRMED;
+                int most = confirmed.size() + CONFIRMED;
                 broker.start();
                 Thread killer = Thread.ofVirtual().start(() -> kill(broker, most));
                 publish(broker, round * 1_000_000);

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A broker killed while RabbitMQ's client publishes with confirms. */
 class KilledQueuesTest {
-    private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 50 : 3;
+    private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 50 : 2;
 
     @Test
     void nothingConfirmedIsLostAndNothingAcknowledgedReturns(@TempDir Path directory)

@@ -11,14 +11,14 @@ import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,36 +26,35 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
-import java.util.zip.ZipOutputStream;
 
 /**
  * What an older release kept is served by this one: the data directory of each release, as {@link
  * KeptData}, {@link KeptQueues} and the {@link KeptFeature}s filled it and SIGKILL left it, lies in
- * {@code src/test/data}. The newest state is among them, made by the test itself. {@code
- * .ci/fixture} adds a release's.
+ * {@code src/test/data}. {@code .ci/fixture} adds a release's. A deep run adds a directory that it
+ * fills with this build, and that of 0.1.0, which made no promise of compatibility.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 class OlderDataTest {
+    private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final Path KEPT = Path.of("src", "test", "data");
     private static final Path KEPT_WITH_RATIS = KEPT.resolve("ratis");
-    private static final Set<String> MADE_ANEW = Set.of("cache", "bundle-cache");
-
-    /** The prefix of RocksDB's diagnostic logs, which hold no data but name local paths. */
-    private static final String ROCKSDB_DIAGNOSTICS = "logs/rocksdb/db/LOG";
-
     private static final String NEWEST = "this build";
     private static final String WITHOUT_QUEUES = "0.1.0.zip";
+    private static final String WITHOUT_PROMISE = "0.1.0.zip";
     private static final Set<String> BEFORE_0_4 = Set.of("0.1.0.zip", "0.2.0.zip", "0.3.0.zip");
+
+    /** The fixtures have automatically created topics, whose messages must not expire with time. */
+    static final String NO_EXPIRY = "topics: {defaults: {retention.ms: '-1'}}\n";
+
     private static final String BEFORE_0_5 = "0.4.0.zip";
+    private static final Set<String> BEFORE_0_6 = Set.of("0.4.0.zip", "0.5.0.zip");
 
     /**
      * The settings for fixtures from 0.4.0 on. The session index is kept on disk, Kafka's offsets
      * and transactional ids last a hundred years, and clients need not wait for the broker's
      * timers.
      */
-    private static final String CONFIG =
+    static final String CONFIG =
             """
             state:
               index: rocksdb
@@ -73,7 +72,7 @@ class OlderDataTest {
             """;
 
     /** Lets retention move the messages of {@link KeptOrder} without a long wait. */
-    private static final String QUICK_RETENTION = "logs: {retentionCheckSeconds: 1}\n";
+    static final String QUICK_RETENTION = "logs: {retentionCheckSeconds: 1}\n";
 
     @TempDir private Path directory;
     private BrokerProcess broker;
@@ -84,31 +83,41 @@ class OlderDataTest {
     }
 
     static Stream<String> releases() throws IOException {
-        return releasesIn(KEPT);
+        return FixtureFiles.zipsIn(KEPT).stream().filter(it -> DEEP || !it.equals(WITHOUT_PROMISE));
     }
 
     static Stream<String> releasesWithRatis() throws IOException {
-        return releasesIn(KEPT_WITH_RATIS);
+        return FixtureFiles.zipsIn(KEPT_WITH_RATIS).stream();
     }
 
-    private static Stream<String> releasesIn(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            List<String> kept =
-                    files.map(file -> file.getFileName().toString())
-                            .filter(name -> name.endsWith(".zip"))
-                            .sorted()
-                            .toList();
-            return Stream.concat(kept.stream(), Stream.of(NEWEST));
-        }
+    /**
+     * Returns true if the broker is restarted on what it made of a release's data. The default run
+     * does that for the latest release, whose fixture has the most features.
+     */
+    private static boolean restarts(String release) throws IOException {
+        return DEEP
+                || release.equals(NEWEST)
+                || release.equals(FixtureFiles.zipsIn(KEPT).getLast());
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void whatAReleaseKeptIsServed(String release) throws Exception {
-        Path zip = release.equals(NEWEST) ? fill() : KEPT.resolve(release);
+        check(KEPT.resolve(release), release);
+    }
+
+    @Test
+    @Tag("deep")
+    void whatThisBuildKeptIsServed() throws Exception {
+        check(fill(), NEWEST);
+    }
+
+    private void check(Path zip, String release) throws Exception {
         boolean hasFeatures = !BEFORE_0_4.contains(release);
-        broker = new BrokerProcess(directory.resolve("later"), hasFeatures ? CONFIG : "");
-        unzip(zip, broker.data());
+        broker =
+                new BrokerProcess(
+                        directory.resolve("later"), NO_EXPIRY + (hasFeatures ? CONFIG : ""));
+        FixtureFiles.unzip(zip, broker.data());
         broker.start();
         assertThat(shards("__mortise_sessions")).isEqualTo(IntStream.range(0, 16).boxed().toList());
         KeptData data = new KeptData(broker);
@@ -123,14 +132,16 @@ class OlderDataTest {
             feature.check();
         }
 
-        broker.stop();
-        broker.start();
-        data.checkAgain();
-        if (hasQueues) {
-            queues.checkAgain();
-        }
-        for (KeptFeature feature : features) {
-            feature.checkAgain();
+        if (restarts(release)) {
+            broker.stop();
+            broker.start();
+            data.checkAgain();
+            if (hasQueues) {
+                queues.checkAgain();
+            }
+            for (KeptFeature feature : features) {
+                feature.checkAgain();
+            }
         }
         assertThat(broker.command("storage", "check")).doesNotContainIgnoringCase("damaged");
     }
@@ -138,9 +149,18 @@ class OlderDataTest {
     @ParameterizedTest
     @MethodSource("releasesWithRatis")
     void dataWithMetadataInRatisIsServed(String release) throws Exception {
-        Path zip = release.equals(NEWEST) ? fillWithRatis() : KEPT_WITH_RATIS.resolve(release);
-        broker = new BrokerProcess(directory.resolve("later"), ratisConfig());
-        unzip(zip, broker.data());
+        checkWithRatis(KEPT_WITH_RATIS.resolve(release), release);
+    }
+
+    @Test
+    @Tag("deep")
+    void dataOfThisBuildWithMetadataInRatisIsServed() throws Exception {
+        checkWithRatis(fillWithRatis(), NEWEST);
+    }
+
+    private void checkWithRatis(Path zip, String release) throws Exception {
+        broker = new BrokerProcess(directory.resolve("later"), NO_EXPIRY + ratisConfig());
+        FixtureFiles.unzip(zip, broker.data());
         assertThat(broker.data().resolve("metadata-group")).isNotEmptyDirectory();
         broker.start();
         KeptData data = new KeptData(broker);
@@ -149,10 +169,12 @@ class OlderDataTest {
         queues.check();
         new AdminClient(broker).createTopic("added");
 
-        broker.stop();
-        broker.start();
-        data.checkAgain();
-        queues.checkAgain();
+        if (restarts(release)) {
+            broker.stop();
+            broker.start();
+            data.checkAgain();
+            queues.checkAgain();
+        }
         assertThat(shards("added")).hasSize(1);
     }
 
@@ -178,6 +200,17 @@ class OlderDataTest {
                             new KeptUncommittedShareGroup(broker),
                             new KeptBrokerIdentity(broker),
                             new KeptLeases(broker)));
+        }
+        if (!BEFORE_0_6.contains(release)) {
+            features.addAll(
+                    List.of(
+                            new KeptBans(broker),
+                            new KeptExclusiveSubscription(broker),
+                            new KeptPinnedPlugin(broker),
+                            new KeptMarkerCounts(broker),
+                            new KeptBatchAttributes(broker),
+                            new KeptTimeToLive(broker),
+                            new KeptOrderClock(broker)));
         }
         features.add(new KeptDelays(broker));
         return features;
@@ -211,9 +244,9 @@ class OlderDataTest {
                 feature.fillMore();
             }
             first.kill();
-            zip(first.data(), zip);
+            FixtureFiles.zip(first.data(), zip);
         }
-        return keep(zip, "mortise.fixture");
+        return FixtureFiles.keep(zip, "mortise.fixture");
     }
 
     /** Like {@link #fill}, with {@code -Dmortise.ratisFixture=FILE}. */
@@ -228,9 +261,9 @@ class OlderDataTest {
             first.start();
             data.fillMore();
             first.kill();
-            zip(first.data(), zip);
+            FixtureFiles.zip(first.data(), zip);
         }
-        return keep(zip, "mortise.ratisFixture");
+        return FixtureFiles.keep(zip, "mortise.ratisFixture");
     }
 
     /** Returns the settings of a metadata group with one peer, on a free port. */
@@ -242,42 +275,6 @@ class OlderDataTest {
           peers: ['0@127.0.0.1:%d']
         """
                 .formatted(FreePorts.next());
-    }
-
-    /** Copies a fixture to the file that a system property names, if it is set. */
-    private static Path keep(Path zip, String property) throws IOException {
-        String keep = System.getProperty(property, "");
-        if (!keep.isEmpty()) {
-            Files.copy(zip, Path.of(keep));
-        }
-        return zip;
-    }
-
-    private static void zip(Path from, Path to) throws IOException {
-        try (var out = new ZipOutputStream(Files.newOutputStream(to));
-                Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                Path name = from.relativize(file);
-                if (!MADE_ANEW.contains(name.getName(0).toString())
-                        && !name.toString().startsWith(ROCKSDB_DIAGNOSTICS)) {
-                    out.putNextEntry(new ZipEntry(name.toString()));
-                    Files.copy(file, out);
-                    out.closeEntry();
-                }
-            }
-        }
-    }
-
-    private static void unzip(Path from, Path to) throws IOException {
-        try (var zip = new ZipFile(from.toFile())) {
-            for (ZipEntry entry : zip.stream().toList()) {
-                Path file = to.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                try (InputStream in = zip.getInputStream(entry)) {
-                    Files.copy(in, file);
-                }
-            }
-        }
     }
 
     @AfterEach

@@ -44,12 +44,7 @@ public final class SharedAotCache {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("MORTISE_TRAINING_MESSAGES", "300");
         builder.redirectErrorStream(true).redirectOutput(log.toFile());
-        int exitCode = builder.start().onExit().join().exitValue();
-        if (exitCode != 0) {
-            // JDK 25 rarely crashes in its own code while it writes the cache.
-            exitCode = builder.start().onExit().join().exitValue();
-        }
-        if (exitCode != 0) {
+        if (builder.start().onExit().join().exitValue() != 0) {
             throw new IOException("mortise train failed:\n" + Files.readString(log));
         }
     }

@@ -154,6 +154,26 @@ class OtherProtocolsTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // Applications still query through their producer.
+    void aQueryByKeyBeginsAtItsEndTimeAndStillFindsTimestampsOutOfOrder() throws Exception {
+        long time = System.currentTimeMillis() - 60_000;
+        try (var producer =
+                new KafkaProducer<>(kafka(), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("window", 0, time, "k", "in order"));
+            for (int i = 0; i < 4_100; i++) {
+                producer.send(new ProducerRecord<>("window", 0, time + 1, "k", "later"));
+            }
+            producer.send(new ProducerRecord<>("window", 0, time, "k", "out of order")).get();
+        }
+        assertThat(clients.producer().queryMessage("window", "k", 1, time, time).getMessageList())
+                .extracting(RocketClients::text)
+                .containsExactly("in order");
+        assertThat(clients.producer().queryMessage("window", "k", 9, time, time).getMessageList())
+                .extracting(RocketClients::text)
+                .containsExactly("in order", "out of order");
+    }
+
+    @Test
     void halfAndDelayedMessagesAreInNoLog() throws Exception {
         Message timer = message("aside", "timer");
         timer.setDelayTimeSec(3600);

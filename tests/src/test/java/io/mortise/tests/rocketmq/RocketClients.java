@@ -36,7 +36,7 @@ import java.util.function.Function;
  * Starts remoting clients, each as an application of its own, and stops them. For 4.x and 5.x
  * alike.
  */
-final class RocketClients implements AutoCloseable {
+public final class RocketClients implements AutoCloseable {
     static final int TIMEOUT_MILLIS = 30_000;
 
     static {
@@ -59,12 +59,12 @@ final class RocketClients implements AutoCloseable {
         this(address, null);
     }
 
-    RocketClients(String address, @Nullable RPCHook hook) {
+    public RocketClients(String address, @Nullable RPCHook hook) {
         this.address = address;
         this.hook = hook;
     }
 
-    static RPCHook signing(String accessKey, String secretKey) {
+    public static RPCHook signing(String accessKey, String secretKey) {
         return new AclClientRPCHook(new SessionCredentials(accessKey, secretKey));
     }
 
@@ -76,7 +76,7 @@ final class RocketClients implements AutoCloseable {
         return client;
     }
 
-    DefaultMQProducer producer() throws Exception {
+    public DefaultMQProducer producer() throws Exception {
         return start(new DefaultMQProducer("producers", hook), _ -> {});
     }
 
@@ -128,7 +128,7 @@ final class RocketClients implements AutoCloseable {
     }
 
     /** What a new push consumer gets of a whole topic. */
-    Inbox read(String group, String topic) throws Exception {
+    public Inbox read(String group, String topic) throws Exception {
         var inbox = new Inbox();
         push(
                 group,
@@ -148,7 +148,7 @@ final class RocketClients implements AutoCloseable {
         return consumer;
     }
 
-    static Message message(String topic, String body) {
+    public static Message message(String topic, String body) {
         return new Message(topic, body.getBytes(UTF_8));
     }
 
@@ -157,7 +157,7 @@ final class RocketClients implements AutoCloseable {
     }
 
     /** Keeps what a push consumer gets. */
-    static final class Inbox implements MessageListenerConcurrently {
+    public static final class Inbox implements MessageListenerConcurrently {
         final BlockingQueue<MessageExt> messages = new LinkedBlockingQueue<>();
 
         @Override
@@ -172,7 +172,7 @@ final class RocketClients implements AutoCloseable {
         }
 
         /** The bodies of the next messages. */
-        List<String> texts(int count) throws InterruptedException {
+        public List<String> texts(int count) throws InterruptedException {
             List<String> texts = new ArrayList<>();
             while (texts.size() < count) {
                 texts.add(text(next()));

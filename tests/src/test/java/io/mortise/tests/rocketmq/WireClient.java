@@ -29,7 +29,7 @@ public final class WireClient implements AutoCloseable {
     /**
      * @param fields as {@code name=value name=value}
      */
-    static RemotingCommand request(int code, String fields, String body) {
+    public static RemotingCommand request(int code, String fields, String body) {
         RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
         request.setExtFields(new HashMap<>());
         for (String field : fields.isEmpty() ? new String[0] : fields.split(" ", -1)) {
@@ -43,7 +43,7 @@ public final class WireClient implements AutoCloseable {
         return call(request(code, fields, body));
     }
 
-    RemotingCommand call(RemotingCommand request) throws Exception {
+    public RemotingCommand call(RemotingCommand request) throws Exception {
         write(request.encode().array());
         RemotingCommand response;
         do {

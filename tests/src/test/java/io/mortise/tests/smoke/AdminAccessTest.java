@@ -46,6 +46,7 @@ class AdminAccessTest {
                                 "auth-builtin",
                                 "auth-jwt",
                                 "admin-http",
+                                "connector-copy",
                                 "connector-jdbc")
                         .config(
                                 """
@@ -158,6 +159,30 @@ class AdminAccessTest {
         assertThat(call(200, carrier, "GET", "/connector-plugins", "")).contains("[]");
         call(403, carrier, "GET", "/connector-plugins/connector-jdbc", "");
         assertThat(call(200, owner, "GET", "/connector-plugins", "")).contains("connector-jdbc");
+    }
+
+    @Test
+    void aProcessorNeedsTheRightToWriteItsOutputs() throws Exception {
+        call(200, owner, "PUT", "/users/copier", "{'password': 'copier'}");
+        allow("copier", "connector", "*", "all");
+        allow("copier", "topic", "factory", "read");
+        allow("copier", "topic", "copies", "write");
+        String copier = user("copier", "copier");
+        String body =
+                "{'name': 'copy', 'plugin': 'connector-copy', 'topics': ['factory'],"
+                        + " 'paused': true, 'settings': {'output.topic': '%s'}}";
+        assertThat(call(403, copier, "POST", "/connectors", body.formatted("office")))
+                .contains("write the topic 'office'");
+        call(200, copier, "POST", "/connectors", body.formatted("copies"));
+        assertThat(
+                        call(
+                                403,
+                                copier,
+                                "PATCH",
+                                "/connectors/copy",
+                                "{'settings': {'output.topic': 'office'}}"))
+                .contains("write the topic 'office'");
+        call(200, copier, "DELETE", "/connectors/copy", "");
     }
 
     @Test

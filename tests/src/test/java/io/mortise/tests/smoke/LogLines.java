@@ -19,7 +19,7 @@ import java.util.logging.SimpleFormatter;
 
 /** What one logger says until this is closed. */
 public final class LogLines extends Handler implements AutoCloseable {
-    private static final int PATIENCE_SECONDS = 20;
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final Logger logger;
     private final @Nullable Level before;
@@ -37,13 +37,14 @@ public final class LogLines extends Handler implements AutoCloseable {
         logger.addHandler(this);
     }
 
-    /** Waits for a line with this in it, and takes it and all before it. */
+    /** Waits up to a minute for a line that contains a text, and takes it and all before it. */
     public String await(String part) throws InterruptedException {
         List<String> others = new ArrayList<>();
-        String line = lines.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        String line = lines.poll(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
         while (line != null && !line.contains(part)) {
             others.add(line);
-            line = lines.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            line = lines.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
         assertThat(line).as("a line with '%s' among %s", part, others).isNotNull();
         return String.valueOf(line);

@@ -170,6 +170,39 @@
                         </configuration>
                     </execution>
                     <execution>
+                        <id>mortise-kernel-remote</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/kernel/remote/pom.xml</pomFile>
+                            <file>${mortise.root}/kernel/remote/target/mortise-kernel-remote-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>mortise-kernel-security</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/kernel/security/pom.xml</pomFile>
+                            <file>${mortise.root}/kernel/security/target/mortise-kernel-security-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>mortise-kernel-admin</id>
+                        <phase>validate</phase>
+                        <goals>
+                            <goal>deploy-file</goal>
+                        </goals>
+                        <configuration>
+                            <pomFile>${mortise.root}/kernel/admin/pom.xml</pomFile>
+                            <file>${mortise.root}/kernel/admin/target/mortise-kernel-admin-${mortise.version}.jar</file>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>mortise-kernel-host</id>
                         <phase>validate</phase>
                         <goals>

@@ -58,6 +58,12 @@ public final class BrokerMetrics implements AutoCloseable {
             DoubleSupplier newest = sources.peekLast();
             return newest == null ? (double) sum.sum() : newest.getAsDouble();
         }
+
+        /** Returns a counter's value, or NaN instead of one that would fail the whole scrape. */
+        double count() {
+            double count = read(this::value);
+            return count < 0 ? Double.NaN : count;
+        }
     }
 
     /** Returns the scope for the kernel's own metrics. */
@@ -109,7 +115,7 @@ public final class BrokerMetrics implements AutoCloseable {
     private static double read(DoubleSupplier source) {
         try {
             return source.getAsDouble();
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException | LinkageError failed) {
             return Double.NaN;
         }
     }
@@ -129,7 +135,7 @@ public final class BrokerMetrics implements AutoCloseable {
     }
 
     private Meter registerCounter(Key key, String help, Shared held) {
-        return FunctionCounter.builder(key.name(), held, Shared::value)
+        return FunctionCounter.builder(key.name(), held, Shared::count)
                 .description(help)
                 .tags(key.labels())
                 .register(registry);

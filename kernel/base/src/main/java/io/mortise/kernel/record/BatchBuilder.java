@@ -34,6 +34,7 @@ public final class BatchBuilder {
     private long maxTimestamp;
     private int attributes;
     private int rank;
+    private long firstTimestampDelta;
 
     /** Starts a batch at the writer index of {@code target}. The caller keeps ownership. */
     public void begin(ByteBuf target) {
@@ -47,8 +48,26 @@ public final class BatchBuilder {
         this.attributes = attributes;
         this.count = 0;
         this.rank = 0;
+        this.firstTimestampDelta = 0;
         this.maxTimestamp = Long.MIN_VALUE;
         target.writeZero(BatchFormat.HEADER_BYTES);
+    }
+
+    /**
+     * Gives an {@link OrderStamp} to a batch that will have a producer. Must be called before the
+     * first record, and all records must have the given timestamp.
+     *
+     * @return false if the batch gets no stamp, because the stamp is before the timestamp or over
+     *     four minutes after it. The delta would then need more than 32 bits
+     */
+    public boolean stampWithProducer(long stamp, long timestampMillis) {
+        long delta = OrderStamp.timestampDelta(stamp, timestampMillis);
+        if (delta < 0 || delta > Integer.MAX_VALUE) {
+            return false;
+        }
+        firstTimestampDelta = delta;
+        attributes |= BatchFormat.PACKED_RANKS;
+        return true;
     }
 
     /** Sets the {@linkplain OrderStamp rank} of the records that are appended from now on. */
@@ -93,7 +112,7 @@ public final class BatchBuilder {
             ByteBuf headers,
             int headerCount) {
         if (count == 0) {
-            baseTimestamp = timestampMillis;
+            baseTimestamp = timestampMillis - firstTimestampDelta;
         }
         maxTimestamp = Math.max(maxTimestamp, timestampMillis);
         long timestampDelta = timestampMillis - baseTimestamp;

@@ -14,6 +14,10 @@ import java.util.concurrent.TimeUnit;
  * <p>Stamps are stored in fields that Kafka's format leaves unused: the low 48 bits of the round in
  * the producer epoch and base sequence of a batch without a producer, and the rank in the record's
  * attributes.
+ *
+ * <p>A batch with a producer needs those two fields. Its records all have one timestamp, and their
+ * timestamp delta is the number of rounds since that millisecond began. The base timestamp is lower
+ * by the same amount, so clients compute the true time.
  */
 public final class OrderStamp {
     /** The stamp of a record that has none. It is lower than all others. */
@@ -88,6 +92,32 @@ public final class OrderStamp {
     static int unpack(int attributes, boolean packed) {
         int rank = packed ? (attributes & 0x07) | (attributes & 0x70) >> 1 : attributes & RANK_MASK;
         return rank == (packed ? HEADER_RANK : RANK_MASK) ? -1 : rank;
+    }
+
+    /** Returns the millisecond of a stamp. */
+    public static long millisOf(long stamp) {
+        return stamp >> TIME_SHIFT;
+    }
+
+    /** Returns the timestamp delta that stores a round in a batch with a producer. */
+    static long timestampDelta(long stamp, long timestampMillis) {
+        return (stamp - ofMillis(timestampMillis)) >> RANK_BITS;
+    }
+
+    /**
+     * Returns true if a batch has its round in the timestamp deltas. A delete horizon replaces the
+     * base timestamp, and so removes the stamp.
+     */
+    static boolean isInTimestampDeltas(ByteBuf batch, int index) {
+        int required = BatchFormat.BROKER_BUILT | BatchFormat.PACKED_RANKS;
+        return (BatchFormat.attributes(batch, index) & (required | BatchFormat.DELETE_HORIZON))
+                        == required
+                && BatchFormat.producerId(batch, index) >= 0;
+    }
+
+    /** Returns the stamp of rank 0 in the round that {@link #timestampDelta} has stored. */
+    static long ofTimestampDelta(long baseTimestamp, long delta) {
+        return ofMillis(baseTimestamp + delta) + (delta << RANK_BITS);
     }
 
     static short producerEpochField(long stamp) {

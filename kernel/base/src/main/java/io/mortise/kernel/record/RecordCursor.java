@@ -30,6 +30,8 @@ public final class RecordCursor {
     private long baseTimestamp;
     private boolean logAppendTime;
     private long batchStamp;
+    private boolean stampInDeltas;
+    private long storedBaseTimestamp;
     private int batchAttributes;
     private long batchMaxTimestamp;
     private int position;
@@ -71,6 +73,8 @@ public final class RecordCursor {
                         ? BatchFormat.maxTimestamp(batch, index)
                         : BatchFormat.baseTimestamp(batch, index);
         this.batchStamp = OrderStamp.ofBatch(batch, index);
+        this.stampInDeltas = OrderStamp.isInTimestampDeltas(batch, index);
+        this.storedBaseTimestamp = BatchFormat.baseTimestamp(batch, index);
         this.batchAttributes = BatchFormat.attributes(batch, index);
         this.batchMaxTimestamp = BatchFormat.maxTimestamp(batch, index);
         this.remaining = BatchFormat.recordCount(batch, index);
@@ -135,6 +139,9 @@ public final class RecordCursor {
         attributes = nextByte();
         long timestampDelta = readLong(recordEnd);
         timestamp = logAppendTime ? baseTimestamp : baseTimestamp + timestampDelta;
+        if (stampInDeltas) {
+            batchStamp = OrderStamp.ofTimestampDelta(storedBaseTimestamp, timestampDelta);
+        }
         offsetDelta = readInt(recordEnd);
         keyFieldIndex = position;
         keyLength = readLength();
@@ -185,6 +192,7 @@ public final class RecordCursor {
 
     /** Returns the current record's {@link OrderStamp}. */
     public long orderStamp() {
+
         return batchStamp == OrderStamp.NONE ? OrderStamp.NONE : batchStamp + rank();
     }
 

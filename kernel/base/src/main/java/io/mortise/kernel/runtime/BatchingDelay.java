@@ -58,7 +58,7 @@ public final class BatchingDelay implements Runnable {
     /**
      * Below this message rate each message can have its own turn, and a pause only adds latency.
      */
-    private static final double DENSE_PER_NANO = 5_000 / 1e9;
+    private static final int DENSE_PER_SECOND = 5_000;
 
     /** No pause follows a turn with this many messages times the maximum pause multiplier. */
     private static final int ENOUGH = 256;
@@ -84,6 +84,7 @@ public final class BatchingDelay implements Runnable {
     private final Clock clock;
     private final long leastNanos;
     private final int mostTimes;
+    private final double densePerNano;
     private int times = 1;
     private Seen without = new Seen();
     private Seen with = new Seen();
@@ -103,6 +104,16 @@ public final class BatchingDelay implements Runnable {
      * @param mostTimes the maximum pause, as a multiple of the minimum
      */
     public BatchingDelay(Clock clock, long leastNanos, int mostTimes) {
+        this(clock, leastNanos, mostTimes, DENSE_PER_SECOND);
+    }
+
+    /**
+     * Creates a delay for turns that are too costly for each message of a slower stream.
+     *
+     * @param densePerSecond the message rate below which no pause is made
+     */
+    public BatchingDelay(Clock clock, long leastNanos, int mostTimes, int densePerSecond) {
+        this.densePerNano = densePerSecond / 1e9;
         this.clock = clock;
         this.leastNanos = leastNanos;
         this.mostTimes = mostTimes;
@@ -142,7 +153,7 @@ public final class BatchingDelay implements Runnable {
     }
 
     private boolean isDense() {
-        return without.messagesPerNano() >= DENSE_PER_NANO;
+        return without.messagesPerNano() >= densePerNano;
     }
 
     private void end(long elapsedNanos) {

@@ -102,4 +102,29 @@ class OrderStampTest {
         long first = OrderStamp.next(OrderStamp.NONE, NOW);
         assertThat(OrderStamp.next(first, NOW - 5_000)).isGreaterThan(first + OrderStamp.RANK_MASK);
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500, 260_000, 270_000})
+    void aStampBesideAProducerChangesNeitherTimestampNorHeaders(int aheadMillis) {
+        long round = OrderStamp.next(OrderStamp.ofMillis(NOW + aheadMillis), 0);
+        ByteBuf batch = Unpooled.buffer();
+        var builder = new BatchBuilder();
+        builder.begin(batch);
+        boolean fits = aheadMillis < 270_000;
+        assertThat(builder.stampWithProducer(round, NOW)).isEqualTo(fits);
+        builder.rank(62);
+        builder.append(NOW, null, null, Unpooled.EMPTY_BUFFER, 0);
+        builder.finish(7, (short) 0, 0);
+
+        RecordCursor record = firstRecord(batch);
+        assertThat(record.orderStamp()).isEqualTo(fits ? round + 62 : OrderStamp.NONE);
+        assertThat(record.timestampMillis()).isEqualTo(NOW);
+        assertThat(record.headerCount()).isZero();
+
+        var rewriter = new BatchRewriter();
+        rewriter.begin(batch, 0, NOW + 1_000);
+        rewriter.keep(record);
+        assertThat(firstRecord(Unpooled.wrappedBuffer(rewriter.finish())).orderStamp())
+                .isEqualTo(OrderStamp.NONE);
+    }
 }

@@ -21,10 +21,12 @@ import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.admin.SecurityRoutes;
 import io.mortise.kernel.admin.SessionRoutes;
 import io.mortise.kernel.admin.StorageRoutes;
+import io.mortise.kernel.admin.TenantContents;
 import io.mortise.kernel.admin.TenantRoutes;
 import io.mortise.kernel.admin.TopicConsumerRoutes;
 import io.mortise.kernel.admin.TopicDependents;
 import io.mortise.kernel.admin.TopicRoutes;
+import io.mortise.kernel.admin.TopologyRoutes;
 import io.mortise.kernel.admin.TraceRoutes;
 import io.mortise.kernel.admin.TransactionRoutes;
 import io.mortise.kernel.backup.BackupOrigin;
@@ -33,9 +35,9 @@ import io.mortise.kernel.client.ClientSupervisor;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ClientsConfig;
-import io.mortise.kernel.config.UsersFile;
 import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.connector.ConnectorServices;
+import io.mortise.kernel.connector.SinkMigration;
 import io.mortise.kernel.control.ControlServer;
 import io.mortise.kernel.control.PluginRequests;
 import io.mortise.kernel.delivery.DeliveryServices;
@@ -46,7 +48,6 @@ import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.held.HeldLimits;
 import io.mortise.kernel.listener.Listeners;
-import io.mortise.kernel.listener.SlowReaders;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLimits;
 import io.mortise.kernel.metrics.BrokerMetrics;
@@ -57,30 +58,31 @@ import io.mortise.kernel.position.Positions;
 import io.mortise.kernel.position.Transactions;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.quota.QuotaUsage;
+import io.mortise.kernel.quota.TenantQuotas;
 import io.mortise.kernel.routing.TopicNames;
-import io.mortise.kernel.runtime.BackgroundThreads;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DiskFileLayer;
-import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.AdministratorImport;
 import io.mortise.kernel.security.BrokerAccessControl;
 import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.GroupUpkeep;
 import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.security.MetadataUsers;
+import io.mortise.kernel.security.Tenants;
 import io.mortise.kernel.security.UsersFileWarnings;
-import io.mortise.kernel.security.UsersImport;
+import io.mortise.kernel.session.SessionLending;
 import io.mortise.kernel.session.SessionRegistry;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.transaction.PluginTransactions;
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.Principal;
 import io.mortise.spi.storage.KeyValueSpace;
 
 import org.jspecify.annotations.Nullable;
@@ -89,11 +91,13 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -132,10 +136,13 @@ final class ActiveServices {
     private final Metadata metadata;
     private final String clusterId;
     private final BrokerSecurity security;
+    private final TenantQuotas quotas;
+    private final CompletableFuture<Void> sessionsReplayed = new CompletableFuture<>();
+    private @Nullable BrokerNodeService brokerNodes;
     private volatile @Nullable ConsoleAccess console;
     private volatile @Nullable NodeBroker broker;
     private volatile @Nullable AdminRouter administration;
-    private volatile Supplier<List<String>> sourceWarnings = List::of;
+    private volatile @Nullable ConnectorRuntime connectorRuntime;
 
     /**
      * Names the cluster if it is new, and creates the security services.
@@ -166,41 +173,28 @@ final class ActiveServices {
         this.metrics = environment.metrics();
         this.metadata = environment.metadata();
         String named = metadata.nameCluster(directory.clusterId()).toCompletableFuture().join();
-        this.clusterId = node.cluster() == null ? directory.clusterId() : named;
-        this.security = passive == null ? newSecurity(node, closings) : passive.security();
+        // The directory of a member, also of a recovered one, has an id of its own.
+        this.clusterId =
+                options.config().metadata().clusterId() == null ? named : directory.clusterId();
+        this.security =
+                passive == null
+                        ? NodeParts.security(options, environment, closings)
+                        : passive.security();
         security.denyWrites(TopicNames::isClientEvents);
-    }
-
-    /** Creates the security services, which write no metadata by themselves. */
-    static BrokerSecurity newSecurity(NodeServices node, Closings closings) {
-        PluginEnvironment environment = node.environment();
-        return closings.add(
-                new BrokerSecurity(
-                        environment.metadata(),
-                        environment.scheduler(),
-                        environment.clock(),
-                        environment.random(),
-                        environment.metrics().kernel(),
-                        node.options().config().anonymous(),
-                        new BackgroundThreads("mortise-login")),
-                BrokerSecurity::close);
+        this.quotas =
+                closings.add(
+                        new TenantQuotas(metadata, clock, metrics.kernel()), TenantQuotas::close);
     }
 
     /** Starts the components in order. Returns before stored sessions and queues are replayed. */
     void start() throws IOException, InterruptedException {
         openSecurity();
         // Set only now, so that users.yaml is imported even if the heap is nearly full.
-        metadata.limitBy(new MetadataLimits(memory, Runtime.getRuntime().maxMemory()));
-        listeners.limitBy(memory);
+        metadata.limitBy(
+                new MetadataLimits(
+                        memory, Runtime.getRuntime().maxMemory(), Tenants::maxPartitions));
         logs.limitBy(memory);
-        closings.add(
-                new SlowReaders(
-                        listeners,
-                        JvmMemory::directFraction,
-                        JvmMemory.maxDirectBytes(),
-                        scheduler,
-                        metrics.kernel()),
-                SlowReaders::close);
+        NodeParts.limitClients(listeners, memory, environment, closings);
         openPluginsThatServe();
     }
 
@@ -235,22 +229,10 @@ final class ActiveServices {
         plugins.register(
                 new AuthenticatorActivator(environment, security, users, listeners, anonymous));
         plugins.start(EnumSet.of(PluginKind.AUTH));
-        importUsers();
+        closings.push(new UsersFileActivation(node, security).start());
         AdministratorImport.run(options.conf(), metadata, security, random);
+        users.warnOfDuplicates();
         refuseUnsafeListeners();
-    }
-
-    private void importUsers() {
-        UsersFile file = options.users();
-        if (file == null) {
-            return;
-        }
-        var usersImport = new UsersImport(metadata, security);
-        String administrator = AdministratorImport.name(options.conf());
-        switch (options.config().usersFileMode()) {
-            case ADDITIVE -> usersImport.addAndReport(file, administrator, scheduler::execute);
-            case AUTHORITATIVE -> usersImport.replaceAll(file, administrator);
-        }
     }
 
     /** Refuses to start if unauthenticated clients could connect from other machines. */
@@ -286,8 +268,9 @@ final class ActiveServices {
                                 logged, transactions::producerId, heldLimits, metrics.kernel()),
                         BrokerHeldMessages::close);
         DeliveryServices services = logged.with(held);
+        PendingMigration.run(files, () -> SinkMigration.run(metadata));
         ConnectorRuntime connectors = openConnectors(services.order(), positions, transactions);
-        sourceWarnings = connectors::sourceWarnings;
+        connectorRuntime = connectors;
         var queues =
                 closings.add(new QueueRegistry(services, metrics.kernel()), QueueRegistry::close);
         memory.reserveForRecovery(queues::recoveryBytes);
@@ -295,7 +278,7 @@ final class ActiveServices {
                 StampRecovery.run(services, topics.all()).thenCompose(_ -> positionsRead);
         var ofPlugins = new PluginTransactions(services, positions, transactions);
         SessionRegistry sessions =
-                openSessions(services, queues, () -> ofPlugins.start(recovered, queues));
+                openSessions(services, held, queues, () -> ofPlugins.start(recovered, queues));
         topics.specifyAutomaticTopicsWith(protocols::exchangeTopic);
         var readers =
                 new OtherReaders(topics, scheduler, sessions, connectors, protocols, readiness);
@@ -317,6 +300,7 @@ final class ActiveServices {
                         new LogDirectories(logs, disks),
                         TracerActivator.open(environment, plugins),
                         memory,
+                        quotas,
                         node.cluster());
         broker = self;
         var requests = new PluginRequests(plugins);
@@ -328,7 +312,7 @@ final class ActiveServices {
         AdminRouter admin = openAdministration(self, access, connectors, requests);
         administration = admin;
         MessageBrowser browser = closings.add(new MessageBrowser(services), MessageBrowser::close);
-        MessageRoutes.add(admin, topics, browser, sessions.publisher(), self.tracing());
+        MessageRoutes.add(admin, topics, browser, sessions.publisher(), self.tracing(), quotas);
         var dependents =
                 new TopicDependents(
                         queues,
@@ -337,16 +321,31 @@ final class ActiveServices {
                         scheduler,
                         readiness::areSessionsReplayed);
         topics.checkDeletionsWith(dependents::requireNone);
+        topics.checkDiscardsWith(dependents::requireNoneForDiscard);
+        closings.push(new ActiveTier(node, sessions, this::backupSource).start(admin));
         TopicRoutes.add(admin, topics, protocols, topic -> dependents.forceDelete(topics, topic));
         TopicConsumerRoutes.add(admin, topics, queues, sessions.directory(), listeners, protocols);
         TransactionRoutes.add(admin, topics, node.openTransactions(), protocols, clock);
         DelayedRoutes.add(admin, topics, held.directory());
         RetainedRoutes.add(admin, sessions.retainedDirectory());
         ExchangeRoutes.add(admin, protocols);
-        TenantRoutes.add(admin, metadata, protocols);
+        TopologyRoutes.add(admin, protocols);
+        TenantRoutes.add(
+                admin,
+                metadata,
+                protocols,
+                new TenantContents(sessions.directory(), queues, protocols),
+                closings.add(
+                        new QuotaUsage(quotas, metadata, topics, scheduler), QuotaUsage::close),
+                clock);
         ClientRoutes.add(admin, listeners, sessions.directory());
         SessionRoutes.add(admin, sessions.directory(), queues);
+        openGroupUpkeep(sessions, access);
         ClientSupervisor supervisor = openSupervision(admin, services);
+        BrokerNodeService nodes = brokerNodes;
+        if (nodes != null) {
+            var _ = sessionsReplayed.thenRun(() -> nodes.start(supervisor));
+        }
         GroupRoutes.add(admin, protocols, topics);
         QueueRoutes.add(admin, queues, topics, browser, protocols);
         int loops = options.config().eventLoops();
@@ -375,11 +374,31 @@ final class ActiveServices {
         try (Registration _ = passive == null ? null : passive.handOverAdminPorts()) {
             plugins.start(serving);
         }
+        closings.add(connectors.expectPlugins(), Registration::close);
         config.started();
         openMonitoring(sessions, admin);
         openControl(admin, requests);
         closings.push(readiness::stopping);
         readiness.started();
+    }
+
+    private void openGroupUpkeep(SessionRegistry sessions, ConsoleAccess access) {
+        Consumer<Consumer<Principal>> connected =
+                visitor -> {
+                    access.logins().users().forEach(visitor);
+                    listeners.eachClient(
+                            client -> {
+                                if (client.principal() != null) {
+                                    visitor.accept(client.principal());
+                                }
+                            });
+                };
+        Predicate<Consumer<Principal>> sessionOwners =
+                visitor ->
+                        readiness.areSessionsReplayed() && sessions.directory().eachOwner(visitor);
+        closings.add(
+                new GroupUpkeep(security, scheduler, clock, connected, sessionOwners),
+                GroupUpkeep::close);
     }
 
     private ClientSupervisor openSupervision(AdminRouter admin, DeliveryServices services) {
@@ -401,18 +420,24 @@ final class ActiveServices {
                 .sys(sessions.sys(), options.config().monitoring(), BrokerLifecycle.version());
     }
 
-    /** See {@link ConnectorRuntime#sourceWarnings}. */
-    List<String> sourceWarnings() {
-        return sourceWarnings.get();
+    /** Returns the connector runtime, or null if it is not open yet. */
+    @Nullable ConnectorRuntime connectors() {
+        return connectorRuntime;
     }
 
     private ConnectorRuntime openConnectors(
-            AppendOrder order, Positions positions, Transactions transactions) {
+            AppendOrder order, Positions positions, Transactions transactions) throws IOException {
         return closings.add(
                 new ConnectorRuntime(
                         metadata,
                         new ConnectorServices(
-                                topics, order, scheduler, positions, transactions, metrics),
+                                topics,
+                                order,
+                                scheduler,
+                                positions,
+                                transactions,
+                                metrics,
+                                RestoreMark.read(metadata.image())),
                         options.secrets(),
                         plugins::absence),
                 ConnectorRuntime::close);
@@ -420,21 +445,40 @@ final class ActiveServices {
 
     private SessionRegistry openSessions(
             DeliveryServices services,
+            BrokerHeldMessages held,
             QueueRegistry queues,
             Supplier<CompletionStage<Void>> startQueues)
             throws IOException {
         var sessions =
                 closings.add(
                         new SessionRegistry(
-                                services, queues, random, metrics.kernel(), openStateIndex()),
+                                services,
+                                queues,
+                                random,
+                                metrics.kernel(),
+                                openStateIndex(),
+                                new BrokerSessionMetadata(metadata, security, quotas)),
                         SessionRegistry::close);
+        if (node.cluster() != null) {
+            brokerNodes =
+                    closings.add(
+                            new BrokerNodeService(
+                                    node,
+                                    node.cluster(),
+                                    services,
+                                    new SessionLending(sessions, services, metrics.kernel()),
+                                    quotas),
+                            BrokerNodeService::close);
+        }
         startQueues
                 .get()
                 .thenCompose(done -> sessions.start())
                 .whenComplete(
                         (done, failed) -> {
                             if (failed == null) {
+                                held.startRounds(sessions.copies());
                                 readiness.sessionsReplayed();
+                                sessionsReplayed.complete(null);
                             } else {
                                 LOG.error(
                                         "Failed to recover the stored queues and sessions. The"
@@ -500,20 +544,7 @@ final class ActiveServices {
     /** Opens the session index, or returns null if sessions stay in memory. */
     private @Nullable KeyValueSpace openStateIndex() throws IOException {
         String index = options.stateIndex();
-        try {
-            return index.isEmpty() ? null : logs.openSpace(index, "sessions");
-        } catch (RefusedException refused) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    options.config().stateIndexWhere()
-                            + " is '"
-                            + index
-                            + "': "
-                            + refused.refusal().message()
-                            + ". Install and start the plugin storage-"
-                            + index
-                            + ", or write 'index: memory'");
-        }
+        return index.isEmpty() ? null : logs.openSpace(index, "sessions");
     }
 
     private void openControl(AdminRouter admin, PluginRequests requests) {

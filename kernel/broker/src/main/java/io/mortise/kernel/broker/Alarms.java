@@ -3,10 +3,12 @@
 package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
+import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.OpenTransactions;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginState;
+import io.mortise.kernel.remote.StoreMonitor;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.spi.Registration;
@@ -14,6 +16,8 @@ import io.mortise.spi.TopicId;
 import io.mortise.spi.admin.Administration.Alarm;
 import io.mortise.spi.protocol.DiskLimit;
 import io.mortise.spi.runtime.Clock;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,9 +43,10 @@ final class Alarms implements AutoCloseable {
     private final RunningProtocols protocols;
     private final BrokerMemory memory;
     private final Supplier<List<Alarm>> ofCluster;
-    private final Supplier<List<String>> sourceWarnings;
+    private final Supplier<@Nullable ConnectorRuntime> connectors;
     private final Function<TopicId, String> topicNames;
     private final Clock clock;
+    private final StoreMonitor store;
     private final Duration oldTransaction;
     private final OpenTransactions transactions;
     private final Registration sampling;
@@ -58,10 +63,16 @@ final class Alarms implements AutoCloseable {
         PLUGIN_FAILED,
         OLD_TRANSACTION,
         SOURCE_INCOMPLETE,
+        CONNECTOR_UNASSIGNED,
         NO_LEADER,
         MEMBER_DOWN,
         REPLICA_BEHIND,
-        CLOCK_SKEW;
+        REPLICA_DAMAGED,
+        SLOW_DISK,
+        CLOCK_SKEW,
+        REMOTE_UNAVAILABLE,
+        REMOTE_FENCED,
+        REMOTE_BEHIND;
 
         String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -80,9 +91,11 @@ final class Alarms implements AutoCloseable {
             Function<TopicId, String> topicNames,
             Duration oldTransaction,
             Supplier<List<Alarm>> ofCluster,
-            Supplier<List<String>> sourceWarnings) {
-        this.sourceWarnings = sourceWarnings;
+            StoreMonitor store,
+            Supplier<@Nullable ConnectorRuntime> connectors) {
+        this.connectors = connectors;
         this.ofCluster = ofCluster;
+        this.store = store;
         this.logs = logs;
         this.plugins = plugins;
         this.protocols = protocols;
@@ -124,17 +137,25 @@ final class Alarms implements AutoCloseable {
         Stream<String> messages =
                 switch (kind) {
                     case DISK_FULL -> fullDisks();
-                    case WRITE_FAILED -> logs.failedWrites().stream();
+                    case WRITE_FAILED ->
+                            Stream.concat(logs.failedWrites().stream(), ofCluster(kind));
                     case DIRECTORY_OFFLINE -> logs.outOfService().stream();
                     case DATA_DAMAGED -> damage();
                     case MEMORY_PRESSURE -> memoryPressure.stream();
                     case PLUGIN_FAILED -> failedPlugins();
                     case OLD_TRANSACTION -> oldTransactions.stream();
-                    case SOURCE_INCOMPLETE -> sourceWarnings.get().stream();
-                    case NO_LEADER, MEMBER_DOWN, REPLICA_BEHIND, CLOCK_SKEW ->
-                            ofCluster.get().stream()
-                                    .filter(it -> it.name().equals(kind.label()))
-                                    .map(Alarm::message);
+                    case SOURCE_INCOMPLETE -> ofConnectors(ConnectorRuntime::sourceWarnings);
+                    case CONNECTOR_UNASSIGNED -> unassignedConnectors();
+                    case REMOTE_UNAVAILABLE -> Stream.ofNullable(store.unavailable());
+                    case REMOTE_FENCED -> Stream.ofNullable(store.fenced());
+                    case REMOTE_BEHIND -> Stream.ofNullable(store.behind());
+                    case NO_LEADER,
+                            MEMBER_DOWN,
+                            REPLICA_BEHIND,
+                            REPLICA_DAMAGED,
+                            SLOW_DISK,
+                            CLOCK_SKEW ->
+                            ofCluster(kind);
                 };
         return messages.limit(MAX_ALARMS_PER_KIND);
     }
@@ -150,6 +171,12 @@ final class Alarms implements AutoCloseable {
                         .map(DiskLimit::diskShortage)
                         .filter(Objects::nonNull)
                 : full.stream();
+    }
+
+    private Stream<String> ofCluster(Kind kind) {
+        return ofCluster.get().stream()
+                .filter(it -> it.name().equals(kind.label()))
+                .map(Alarm::message);
     }
 
     private Stream<String> damage() {
@@ -172,6 +199,21 @@ final class Alarms implements AutoCloseable {
                                 "plugin '"
                                         + plugin.id()
                                         + "' has failed. 'mortise plugin list' shows the cause");
+    }
+
+    private <T> Stream<T> ofConnectors(Function<ConnectorRuntime, List<T>> query) {
+        ConnectorRuntime runtime = connectors.get();
+        return runtime == null ? Stream.empty() : query.apply(runtime).stream();
+    }
+
+    private Stream<String> unassignedConnectors() {
+
+        return ofConnectors(ConnectorRuntime::unassigned)
+                .map(
+                        it ->
+                                ("connector '%s' cannot run without plugin '%s'. 'mortise connector"
+                                                + " status %1$s' shows the cause")
+                                        .formatted(it.name(), it.plugin()));
     }
 
     private void sample() {

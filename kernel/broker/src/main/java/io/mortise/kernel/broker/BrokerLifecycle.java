@@ -4,40 +4,38 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.admin.RunningProtocols;
 import io.mortise.kernel.cluster.AdminForwarding;
+import io.mortise.kernel.cluster.ClusterBundlePeers;
+import io.mortise.kernel.cluster.ClusterDefinitions;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.NodeDescription;
-import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
-import io.mortise.kernel.config.ListenerConfig;
+import io.mortise.kernel.connector.ConnectorRuntime;
 import io.mortise.kernel.directory.DataDirectory;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectoryIdentity;
 import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.kernel.metadata.ratis.MetadataCarriers;
 import io.mortise.kernel.metrics.BrokerMetrics;
-import io.mortise.kernel.metrics.ProcessMetrics;
 import io.mortise.kernel.partition.LeadershipListener;
 import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.partition.core.EngineWriter;
-import io.mortise.kernel.plugin.BundleStore;
 import io.mortise.kernel.plugin.ConfiguredNames;
-import io.mortise.kernel.plugin.LifecycleLimits;
+import io.mortise.kernel.plugin.MemberBundles;
 import io.mortise.kernel.plugin.PluginHost;
 import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
-import io.mortise.kernel.plugin.SystemExports;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.BrokerMemory;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemRandom;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
-import io.mortise.kernel.security.ListenerGuard;
 import io.mortise.kernel.topic.BrokerTopic;
 import io.mortise.kernel.topic.BrokerTopics;
 import io.mortise.kernel.topic.EngineCatalog;
@@ -61,6 +59,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +79,7 @@ import java.util.random.RandomGenerator;
  * <p>The constructor opens what every node runs: the metadata, the storage engines and the logs.
  * {@link #activate} adds what serves clients. One thread at a time opens and closes.
  */
-final class BrokerLifecycle implements AutoCloseable {
+final class BrokerLifecycle implements OpenNode {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLifecycle.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -101,6 +100,7 @@ final class BrokerLifecycle implements AutoCloseable {
     private final PluginHost plugins;
     private final Readiness readiness;
     private final LogDisks disks;
+    private final RemoteStorage remote;
     private final TopicLogs logs;
     private final PluginEnvironment environment;
     private final NodeServices node;
@@ -126,6 +126,7 @@ final class BrokerLifecycle implements AutoCloseable {
             throws IOException, InterruptedException {
         var lifecycle = new BrokerLifecycle(options, null);
         try {
+            lifecycle.requireNoRecovery();
             lifecycle.activate();
             return lifecycle;
         } catch (IOException | RuntimeException | InterruptedException | Error failed) {
@@ -144,26 +145,41 @@ final class BrokerLifecycle implements AutoCloseable {
         this.options = options;
         this.clock = options.clock();
         this.config = new CurrentConfig(options);
-        options.checkUsersFile();
+        options.checkUsersFile(options.users());
         ClusterKey key = options.clusterKey();
         try {
             this.files = new DiskFileLayer(options.data());
-            this.directory = openDirectory();
-            this.scheduler = closings.add(new VirtualThreadScheduler("mortise"), it -> stop(it));
-            this.metrics = closings.add(new BrokerMetrics(), BrokerMetrics::close);
-            ProcessMetrics.register(metrics.kernel());
+            this.directory = openDirectory(supervision != null);
+            this.scheduler = NodeParts.scheduler(closings);
+            this.metrics = NodeParts.metrics(closings);
             this.memory = closings.add(openMemory(), BrokerMemory::close);
             this.cluster = supervision == null ? null : openCluster(key, supervision);
             this.metadata = openMetadata();
             this.environment = new PluginEnvironment(clock, scheduler, random, metrics, metadata);
-            this.listeners = closings.add(openListeners(), Listeners::close);
-            this.plugins = openPlugins();
+            this.listeners =
+                    NodeParts.listeners(
+                            options,
+                            config,
+                            environment,
+                            () -> supervision != null && active == null,
+                            closings);
+            this.plugins =
+                    NodeParts.plugins(options, config, environment, files, listeners, closings);
+            if (cluster != null) {
+                plugins.shareWith(new ClusterBundlePeers(cluster));
+            }
             ConfiguredNames.check(options.config(), plugins.descriptors()).forEach(LOG::warn);
             requireStorage();
             this.readiness = new Readiness(plugins);
             this.disks = options.logDisks(files);
             this.logs = openLogs();
+            this.remote =
+                    new RemoteStorage(
+                            environment, plugins, files, options.config().remoteStorage());
+            closings.push(remote.open(logs.logs()));
+            requireStateIndex();
             BrokerTopics opened = openTopics();
+            opened.allowTieringUnless(remote::obstacle);
             if (cluster != null) {
                 closings.push(cluster); // leaves the group before the logs are closed
             } else {
@@ -183,6 +199,7 @@ final class BrokerLifecycle implements AutoCloseable {
                             readiness,
                             disks,
                             logs.logs(),
+                            remote,
                             opened,
                             this::topicName,
                             openAlarms().transactions(),
@@ -200,15 +217,12 @@ final class BrokerLifecycle implements AutoCloseable {
      * Opens the peer link, the relay and the administration of a cluster's member.
      *
      * @param lastFailure why the node was reopened, or null at the first opening
-     * @return a stage that completes with the members when this node can {@link #join} them
+     * @return a stage that completes when this node can {@link #join} its cluster
      */
-    CompletionStage<List<Member>> connect(@Nullable String lastFailure) throws IOException {
-        CompletableFuture<?>[] opening =
-                node.topics().all().stream()
-                        .map(BrokerTopic::opened)
-                        .toArray(CompletableFuture<?>[]::new);
-        CompletionStage<List<Member>> founded =
-                member().connect(logs.logs(), describe(lastFailure));
+    CompletionStage<Void> connect(@Nullable String lastFailure) throws IOException {
+        requireNoRecovery();
+        CompletionStage<Void> entered = member().connect(logs.logs(), describe(lastFailure));
+        ClusterBundlePeers.serve(member().link(), bundles(), scheduler::execute);
         relay =
                 closings.add(
                         new MemberRelay(
@@ -220,14 +234,49 @@ final class BrokerLifecycle implements AutoCloseable {
                                 this::isReady),
                         MemberRelay::close);
         passive = new PassiveServices(node, member(), relay, closings);
-        return founded.thenCombine(CompletableFuture.allOf(opening), (members, _) -> members);
+        return entered.runAfterBoth(logsOpened(), () -> {});
+    }
+
+    /** Returns a future that completes when every log has been opened or has failed to open. */
+    CompletableFuture<Void> logsOpened() {
+        return CompletableFuture.allOf(
+                node.topics().all().stream()
+                        .map(BrokerTopic::opened)
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void requireNoRecovery() throws IOException {
+        if (files.exists(DataDirectory.RECOVERING)) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "the recovery of "
+                            + files.root()
+                            + " has not finished; run 'mortise cluster recover --force' again");
+        }
+    }
+
+    NodeServices node() {
+        return node;
+    }
+
+    MemberBundles bundles() {
+        return Objects.requireNonNull(plugins.member());
     }
 
     private NodeDescription describe(@Nullable String lastFailure) {
         List<Endpoint> endpoints =
                 new ConfiguredListeners(options, options.config()).plannedEndpoints();
+        var shared =
+                closings.add(
+                        new SharedSettings(node, member().keyFingerprints()),
+                        SharedSettings::close);
         return new NodeDescription(
-                version(), endpoints, options.sharedSettings(), lastFailure, readiness::ready);
+                version(),
+                shared::inventory,
+                endpoints,
+                shared::digests,
+                lastFailure,
+                readiness::ready);
     }
 
     /** Returns the state that {@code /health/ready} reports, in any role. */
@@ -237,8 +286,8 @@ final class BrokerLifecycle implements AutoCloseable {
     }
 
     /** See {@link ClusterNode#join}. */
-    boolean join(List<Member> members) throws IOException {
-        if (!member().join(members)) {
+    boolean join() throws IOException {
+        if (!member().join()) {
             return false;
         }
         // Loading the protocols' classes would take a large part of a failover.
@@ -251,17 +300,21 @@ final class BrokerLifecycle implements AutoCloseable {
         return true;
     }
 
-    private ClusterNode member() {
+    ClusterNode member() {
         return Objects.requireNonNull(cluster);
     }
 
     /** Starts serving clients. If this fails, the caller must close the node. */
     void activate() throws IOException, InterruptedException {
         if (cluster != null) {
+            cluster.raiseFeatureLevel().toCompletableFuture().join();
             Objects.requireNonNull(relay).activate();
             logs.logs().promote();
             Objects.requireNonNull(passive).activate();
             plugins.refreshDesiredStates();
+            plugins.start(RemoteStorage.PLUGINS);
+            // Without a lease no request can be answered, so waiting for it delays no other client.
+            listeners.fenceInput(cluster.replicator()::awaitLease);
         }
         var services = new ActiveServices(node, passive, closings);
         active = services;
@@ -290,26 +343,31 @@ final class BrokerLifecycle implements AutoCloseable {
         close();
     }
 
-    NodeBroker broker() {
+    @Override
+    public NodeBroker broker() {
         return started(started(active).broker());
     }
 
-    Administration administration() {
+    @Override
+    public Administration administration() {
         return started(started(active).administration());
     }
 
-    ConsoleAccess console() {
+    @Override
+    public ConsoleAccess console() {
         return started(started(active).console());
     }
 
-    /** Returns true if the node serves clients and every protocol that has not failed is ready. */
-    boolean isReady() {
+    @Override
+    public boolean isReady() {
         return readiness.pendingSteps().isEmpty();
     }
 
-    /** Describes the protocols and the recovery that have failed on this active node. */
+    /** Describes the plugins and the recovery that have failed on this active node. */
     List<String> failedServices() {
-        return readiness.failedServices();
+        List<String> failures = new ArrayList<>(readiness.failedServices());
+        bundles().problems().keySet().forEach(id -> failures.add("it lacks plugin '" + id + "'"));
+        return failures;
     }
 
     private static <C> C started(@Nullable C component) {
@@ -319,11 +377,13 @@ final class BrokerLifecycle implements AutoCloseable {
         return component;
     }
 
-    PluginHost plugins() {
+    @Override
+    public PluginHost plugins() {
         return plugins;
     }
 
-    Listeners listeners() {
+    @Override
+    public Listeners listeners() {
         return listeners;
     }
 
@@ -355,14 +415,15 @@ final class BrokerLifecycle implements AutoCloseable {
         closings.close();
     }
 
-    private DataDirectory openDirectory() throws IOException {
+    private DataDirectory openDirectory(boolean member) throws IOException {
+        PendingMigration.detect(files);
         int nodeId = options.config().nodeId();
         String clusterId = options.config().metadata().clusterId();
         String where = files.root().toString();
         return closings.add(
-                options.config().cluster() == null
-                        ? DataDirectory.open(files, where, nodeId, clusterId, random)
-                        : DataDirectory.openAsMember(files, where, nodeId, random),
+                member
+                        ? DataDirectory.openAsMember(files, where, nodeId, random)
+                        : DataDirectory.open(files, where, nodeId, clusterId, random),
                 DataDirectory::close);
     }
 
@@ -373,11 +434,13 @@ final class BrokerLifecycle implements AutoCloseable {
                 directory.nodeId(),
                 key,
                 files,
+                !DataDirectory.isOfMember(files, files.root().toString()),
                 MetadataCarriers.local(files),
                 supervision.faults(),
                 clock,
                 scheduler,
                 random,
+                metrics.kernel(),
                 supervision.roles());
     }
 
@@ -385,7 +448,22 @@ final class BrokerLifecycle implements AutoCloseable {
         Metadata open = cluster == null ? openOwnMetadata() : cluster.replicator().metadata();
         closings.push(open);
         open.meter(metrics.kernel());
+        open.onChange(
+                (before, after, _) -> {
+                    if (before.featureLevel() != after.featureLevel()) {
+                        scheduler.execute(() -> raiseFormatVersion(after.featureLevel()));
+                    }
+                });
         return open;
+    }
+
+    private void raiseFormatVersion(FeatureLevel level) {
+        try {
+            directory.raiseFormatVersion(level.formatVersion(), files.root().toString());
+        } catch (IOException failed) {
+            // Earlier releases refuse the level in the metadata, too.
+            LOG.warn("Cannot raise the format version; the next start tries again", failed);
+        }
     }
 
     private Metadata openOwnMetadata() throws IOException {
@@ -399,61 +477,6 @@ final class BrokerLifecycle implements AutoCloseable {
                         random,
                         clock);
         return Metadata.open(log, scheduler, random);
-    }
-
-    private Listeners openListeners() {
-        return new Listeners(
-                protocol -> new ConfiguredListeners(options, config.read()).of(protocol),
-                (name, _) -> checkBind(config.read().listener(name)),
-                clock,
-                scheduler,
-                metrics.kernel());
-    }
-
-    /**
-     * A new cluster has no users until its first active node has imported them, but its nodes must
-     * already answer health checks. The admin plugin admits no anonymous caller, and {@link
-     * ActiveServices} checks its listeners again.
-     */
-    private @Nullable Refusal checkBind(ListenerConfig listener) {
-        boolean passiveAdmin =
-                cluster != null
-                        && active == null
-                        && listener.protocol().equals(ListenerConfig.ADMIN);
-        return ListenerGuard.check(
-                options.config(), listener, passiveAdmin || !metadata.image().users().isEmpty());
-    }
-
-    private PluginHost openPlugins() throws IOException {
-        var exports = SystemExports.of(BrokerLifecycle.class.getClassLoader());
-        DiskFileLayer shipped =
-                options.bundles() == null ? null : new DiskFileLayer(options.bundles());
-        var store =
-                new BundleStore(
-                        files,
-                        shipped,
-                        exports,
-                        metadata,
-                        options.bundleTrust(),
-                        clock.wallMillis());
-        var host =
-                new PluginHost(
-                        store,
-                        scheduler,
-                        id -> config.read().plugin(id),
-                        listeners::hold,
-                        options.importsDefinitions()
-                                ? LifecycleLimits.DEFAULT.withTimeForRecovery()
-                                : LifecycleLimits.DEFAULT);
-        closings.push(host);
-        if (options.bundles() == null) {
-            host.addClassPath(BrokerLifecycle.class.getClassLoader(), options.classPathPlugins());
-        }
-        host.addBundles();
-        if (cluster != null) {
-            host.restrictToCluster();
-        }
-        return host;
     }
 
     /**
@@ -498,6 +521,17 @@ final class BrokerLifecycle implements AutoCloseable {
                                     .formatted(id));
                 }
             }
+        }
+    }
+
+    /** Checks {@code state.index} now, because a member opens it only when it is elected. */
+    private void requireStateIndex() {
+        try {
+            if (!options.stateIndex().isEmpty()) {
+                logs.logs().requireSpaces(options.stateIndex());
+            }
+        } catch (RefusedException refused) {
+            throw options.invalidStateIndex(refused.refusal().message());
         }
     }
 
@@ -548,9 +582,9 @@ final class BrokerLifecycle implements AutoCloseable {
                 cluster == null ? null : cluster.replicator().replicas());
     }
 
-    private List<String> sourceWarnings() {
+    private @Nullable ConnectorRuntime connectors() {
         ActiveServices services = active;
-        return services == null ? List.of() : services.sourceWarnings();
+        return services == null ? null : services.connectors();
     }
 
     private Alarms openAlarms() {
@@ -566,7 +600,8 @@ final class BrokerLifecycle implements AutoCloseable {
                         this::topicName,
                         oldTransaction,
                         cluster == null ? List::of : cluster::alarms,
-                        this::sourceWarnings);
+                        remote.monitor(),
+                        this::connectors);
         readiness.alarms(closings.add(alarms, Alarms::close)::active);
         return alarms;
     }
@@ -592,13 +627,19 @@ final class BrokerLifecycle implements AutoCloseable {
         var opened =
                 new BrokerTopics(
                         metadata,
-                        options.config().topics(),
+                        cluster == null
+                                ? options.config().topics()
+                                : ClusterDefinitions.topics(
+                                        metadata.image(), options.config().topics()),
                         engines,
                         logs,
                         directory.nodeId(),
-                        cluster == null ? 1 : cluster.size(),
+                        () -> cluster == null ? 1 : Math.max(2, cluster.size()),
                         random);
         topics = opened;
+        if (cluster != null) {
+            closings.push(ClusterDefinitions.onTopics(metadata, opened::usePolicy));
+        }
         return closings.add(opened, BrokerTopics::close);
     }
 
@@ -620,12 +661,5 @@ final class BrokerLifecycle implements AutoCloseable {
     static String version() {
         String version = BrokerLifecycle.class.getPackage().getImplementationVersion();
         return version == null ? "unreleased" : version;
-    }
-
-    private static void stop(VirtualThreadScheduler scheduler) throws InterruptedException {
-        scheduler.close();
-        if (!scheduler.awaitIdle(TimeUnit.SECONDS.toNanos(5))) {
-            LOG.warn("Some background tasks did not end within 5 s");
-        }
     }
 }

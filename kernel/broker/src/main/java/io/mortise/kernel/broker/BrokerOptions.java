@@ -26,11 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -73,8 +70,8 @@ record BrokerOptions(
      * Refuses an authoritative users.yaml that is missing or empty. It would remove all users and
      * rules, and a broker without any allows everything.
      */
-    void checkUsersFile() {
-        boolean empty = users == null || (users.users().isEmpty() && users.rules().isEmpty());
+    void checkUsersFile(@Nullable UsersFile file) {
+        boolean empty = file == null || (file.users().isEmpty() && file.rules().isEmpty());
         if (empty && config.usersFileMode() == UsersFileMode.AUTHORITATIVE) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
@@ -95,30 +92,6 @@ record BrokerOptions(
         return name == null ? null : ClusterKey.load(confDirectory().resolve(name));
     }
 
-    /**
-     * Returns digests of the settings that must be equal on all members of a cluster. They cover no
-     * secrets, because peers on loopback may run without a key.
-     */
-    Map<String, String> sharedSettings() {
-        List<String> access = new ArrayList<>();
-        if (users != null) {
-            users.users().forEach(user -> access.add(user.tenant() + "/" + user.name()));
-            users.rules().forEach(rule -> access.add(rule.id()));
-        }
-        return Map.of(
-                "topics.defaults",
-                        digest(
-                                new TreeMap<>(config.topics().defaults())
-                                        + " "
-                                        + config.topics().partitions()),
-                "the users or rules of users.yaml", digest(new TreeSet<>(access).toString()),
-                "the section security", digest(config.anonymous() + " " + config.usersFileMode()));
-    }
-
-    private static String digest(String text) {
-        return Integer.toHexString(text.hashCode());
-    }
-
     private Path confDirectory() {
         return conf == null ? paths.home().resolve("conf") : conf.path();
     }
@@ -131,6 +104,14 @@ record BrokerOptions(
     /** Returns the engine that stores idle sessions, or an empty string if they stay in memory. */
     String stateIndex() {
         return config.stateIndex().equals(BrokerConfig.IN_MEMORY) ? "" : config.stateIndex();
+    }
+
+    /** Returns the refusal of the setting {@code state.index}. */
+    RefusedException invalidStateIndex(String why) {
+        return new RefusedException(
+                Reason.INVALID_CONFIG,
+                "%s is '%s': %s. Install and start the plugin storage-%2$s, or write 'index: memory'"
+                        .formatted(config.stateIndexWhere(), stateIndex(), why));
     }
 
     /** Returns the configured limits and intervals of the logs. */

@@ -146,7 +146,8 @@ record ConfiguredListeners(BrokerOptions options, BrokerConfig configured) {
                         ? null
                         : new ListenerSettings.Tls(
                                 new TlsFiles(options.paths(), listener.name(), tls),
-                                tls.requireClientCertificate()),
+                                tls.requireClientCertificate(),
+                                tls.login() == null ? null : new CertificateUsers(tls.login())),
                 listener.maxConnections(),
                 advertised == null ? null : advertised.host(),
                 advertised == null ? 0 : advertised.port(),

@@ -4,6 +4,7 @@ package io.mortise.kernel.broker;
 
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ConfigException;
+import io.mortise.kernel.config.PluginSection;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -35,7 +36,17 @@ final class CurrentConfig {
      *     and the remedy
      */
     BrokerConfig read() {
-        if (!started || options.conf() == null) {
+        return started ? readFile() : options.config();
+    }
+
+    /** The keys of an object store can be replaced on passive nodes too. */
+    PluginSection plugin(String id) {
+        boolean isStore = id.equals("storage-" + options.config().remoteStorage().store());
+        return (isStore ? readFile() : read()).plugin(id);
+    }
+
+    private BrokerConfig readFile() {
+        if (options.conf() == null) {
             return options.config();
         }
         try {

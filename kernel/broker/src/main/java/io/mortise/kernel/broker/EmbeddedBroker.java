@@ -5,6 +5,7 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.backup.BackupSummary;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.BrokerConfigReader;
+import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.ConfigDirectory;
 import io.mortise.kernel.config.ConfigException;
 import io.mortise.kernel.config.UsersFile;
@@ -51,11 +52,11 @@ import java.util.function.Supplier;
 public final class EmbeddedBroker implements AutoCloseable {
     private static final Duration READY_WITHIN = Duration.ofSeconds(60);
 
-    private final Supplier<BrokerLifecycle> lifecycle;
+    private final Supplier<OpenNode> lifecycle;
     private final Runnable stop;
     private final CompletionStage<Void> terminated;
 
-    private EmbeddedBroker(BrokerLifecycle single) {
+    private EmbeddedBroker(OpenNode single) {
         var closed = new CompletableFuture<Void>();
         this.lifecycle = () -> single;
         this.stop =
@@ -303,11 +304,17 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public List<String> check() {
             BrokerOptions options = options();
-            options.checkUsersFile();
+            options.checkUsersFile(options.users());
             options.clusterKey();
             BrokerConfig checked = options.config();
             new ConfiguredListeners(options, checked).check();
-            return new PresentPlugins(bundles, data.resolve("plugins")).check(checked);
+            var present = new PresentPlugins(bundles, data.resolve("plugins"));
+            String index = options.stateIndex();
+            if (bundles != null && !index.isEmpty() && !present.mayHaveIndexEngine(index)) {
+                throw options.invalidStateIndex(
+                        "no storage plugin has an engine of that name that keeps ordered keys");
+            }
+            return present.check(checked);
         }
 
         /**
@@ -320,8 +327,11 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public EmbeddedBroker start() throws IOException, InterruptedException {
             BrokerOptions options = options();
-            if (options.config().cluster() != null) {
-                return new EmbeddedBroker(new MemberSupervisor(options));
+            ClusterConfig cluster = options.config().cluster();
+            if (cluster != null) {
+                return cluster.brokerNode()
+                        ? new EmbeddedBroker(new BrokerNodeLifecycle(options, cluster))
+                        : new EmbeddedBroker(new MemberSupervisor(options));
             }
             var lifecycle = BrokerLifecycle.startSingleNode(options);
             try {
@@ -343,6 +353,32 @@ public final class EmbeddedBroker implements AutoCloseable {
          */
         public BackupSummary restore(Path backup) throws IOException, InterruptedException {
             return Restore.run(options(), backup);
+        }
+
+        /**
+         * Like {@link #restore}, for the newest backup in the configured object store. It takes the
+         * store over, which fences any broker that still uses it. Topics that are not tiered are
+         * restored empty.
+         */
+        public BackupSummary restoreRemote() throws IOException, InterruptedException {
+            return Restore.fromStore(options());
+        }
+
+        /** Validates the newest backup in the configured object store, and changes nothing. */
+        public BackupSummary verifyRemote() throws IOException, InterruptedException {
+            return Restore.verifyInStore(options());
+        }
+
+        /**
+         * Turns the data directory of a stopped member into a single node's, after its cluster has
+         * lost its majority. Messages that only other members have are lost.
+         *
+         * @return a description of the Raft log that was applied
+         * @throws io.mortise.spi.RefusedException if a node is active, if the data is incomplete,
+         *     or if {@code force} is false
+         */
+        public String recover(boolean force) throws IOException, InterruptedException {
+            return ClusterRecovery.run(options(), force);
         }
 
         private BrokerOptions options() {

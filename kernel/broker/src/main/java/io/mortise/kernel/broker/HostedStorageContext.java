@@ -31,6 +31,14 @@ final class HostedStorageContext extends HostedContext implements StorageContext
         this.root = root;
     }
 
+    /** Creates the context of a plugin that has only one directory. */
+    HostedStorageContext(
+            PluginScope scope, PluginEnvironment environment, FileLayer files, Path root) {
+        super(scope, environment);
+        this.files = files;
+        this.root = root;
+    }
+
     @Override
     public FileLayer files() {
         return files;

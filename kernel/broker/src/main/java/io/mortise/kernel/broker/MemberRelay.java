@@ -9,26 +9,27 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.config.BrokerConfig;
 import io.mortise.kernel.config.ListenerConfig;
 import io.mortise.kernel.listener.ConnectionRelay;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.listener.RelayIntake;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.PluginDefinitions;
 import io.mortise.spi.Registration;
-import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.Detector;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.runtime.Scheduler;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -57,6 +58,7 @@ final class MemberRelay implements AutoCloseable {
     private final ClusterNode cluster;
     private final BrokerConfig config;
     private final Listeners listeners;
+    private final Scheduler scheduler;
     private final BooleanSupplier ready;
     private final ConnectionRelay relay;
     private final PluginDefinitions definitions;
@@ -92,8 +94,9 @@ final class MemberRelay implements AutoCloseable {
         this.cluster = cluster;
         this.config = config;
         this.listeners = listeners;
+        this.scheduler = scheduler;
         this.ready = ready;
-        this.relay = new ConnectionRelay(listeners);
+        this.relay = new ConnectionRelay(cluster.nodeId(), listeners);
         this.definitions = new PluginDefinitions(metadata, OWNER);
         this.following = definitions.onChange((_, text) -> stored = text);
         this.checking = scheduler.repeat(this::check, CHECK_NANOS);
@@ -111,9 +114,8 @@ final class MemberRelay implements AutoCloseable {
         return listening;
     }
 
-    /** See {@link ConnectionRelay#takeOver}. */
-    void takeOver(Connection connection, ByteBuf received, ConnectionRelay.AdminOptions options) {
-        relay.takeOver(connection, received, options);
+    ConnectionRelay connections() {
+        return relay;
     }
 
     private synchronized void check() {
@@ -127,7 +129,7 @@ final class MemberRelay implements AutoCloseable {
         } else if (protocols != null
                 && (!protocols.equals(opened) || ++checks % CHECKS_PER_RETRY == 0)) {
             opened = protocols;
-            relay.listen(parse(protocols));
+            relay.listen(parse(protocols), Set.of());
             listening = true;
         }
     }
@@ -135,21 +137,20 @@ final class MemberRelay implements AutoCloseable {
     /** Clients that were waiting when this node was elected are relayed to the node itself. */
     private void followLeader() {
         GroupStatus group = cluster.group();
-        if (group.leader() != leader || group.term() != term) {
-            leader = group.leader();
+        Member target = cluster.members().roster().find(group.leader());
+        int targetId = target == null ? -1 : target.nodeId();
+        if (targetId != leader || group.term() != term) {
+            leader = targetId;
             term = group.term();
             relay.relayTo(
-                    Objects.requireNonNull(config.cluster()).peers().stream()
-                            .filter(peer -> peer.id() == leader)
-                            .map(
-                                    peer ->
-                                            cluster.link()
-                                                    .relayTarget(
-                                                            peer.id(),
-                                                            peer.host(),
-                                                            peer.port() + 1))
-                            .findFirst()
-                            .orElse(null));
+                    target == null
+                            ? null
+                            : cluster.link()
+                                    .relayTarget(
+                                            leader,
+                                            target.host(),
+                                            target.port() + 1,
+                                            scheduler::execute));
         }
     }
 
@@ -178,6 +179,12 @@ final class MemberRelay implements AutoCloseable {
                             .replace(NAME, before, encodedText)
                             .whenComplete((_, _) -> storing.set(false));
         }
+    }
+
+    /** Returns what the active node's plugins listen for, or null if no node has been ready yet. */
+    static @Nullable List<ListenerSpec> storedProtocols(MetadataImage image) {
+        String text = image.definitions().find(new DefinitionKey(OWNER, NAME));
+        return text == null ? null : parse(text);
     }
 
     private static List<ListenerSpec> parse(String text) {

@@ -3,11 +3,11 @@
 
 package io.mortise.kernel.broker;
 
-import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.Clock;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,11 +46,9 @@ final class MemberSupervisor implements AutoCloseable {
     /** After this time, a node gives up its leadership again for the same failure. */
     private static final long DECLINE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private static final String COPIED = "it has completed a copy";
-
     private sealed interface Event {}
 
-    private record Founded(List<Member> members) implements Event {}
+    private record Entered() implements Event {}
 
     private record Refused(Throwable cause) implements Event {}
 
@@ -131,11 +128,14 @@ final class MemberSupervisor implements AutoCloseable {
         try {
             opened.connect(lastFailure)
                     .whenComplete(
-                            (members, failure) ->
+                            (_, failure) ->
                                     fresh.queue.add(
                                             failure == null
-                                                    ? new Founded(members)
+                                                    ? new Entered()
                                                     : new Refused(failure)));
+            opened.member()
+                    .removal()
+                    .thenAccept(it -> fresh.queue.add(new Refused(it.asException())));
             return opened;
         } catch (IOException | RuntimeException failed) {
             opened.close();
@@ -154,7 +154,7 @@ final class MemberSupervisor implements AutoCloseable {
                 backOff();
             }
             terminated.complete(null);
-        } catch (InterruptedException | RuntimeException | Error failed) {
+        } catch (IOException | InterruptedException | RuntimeException | Error failed) {
             current.close();
             terminated.completeExceptionally(failed);
         }
@@ -166,29 +166,32 @@ final class MemberSupervisor implements AutoCloseable {
      * @return true if the node must be reopened
      * @throws RefusedException if it cannot run without an operator
      */
-    private boolean supervise() throws InterruptedException {
+    private boolean supervise() throws IOException, InterruptedException {
         long openedNanos = clock.nanoTime();
         String why = null;
         while (why == null && !stopping()) {
-            why =
-                    switch (events.queue.take()) {
-                        case Founded it -> join(it.members());
-                        case Refused it -> throw refusal(it.cause());
-                        case Elected it -> activate(it.term());
-                        case Ended it -> it.why();
-                        case Copied _ -> COPIED;
-                        case Stop _ -> null;
-                    };
+            switch (events.queue.take()) {
+                case Entered _ when current.member().hasSingleNodeData() -> {
+                    closeAfter("it has founded the cluster");
+                    ClusterFounder.convert(options, current.member().members().roster());
+                    return true;
+                }
+                case Copied _ -> {
+                    closeAfter("it has completed a copy");
+                    return true;
+                }
+                case Entered _ -> why = join();
+                case Refused it -> throw refusal(it.cause());
+                case Elected it -> why = activate(it.term());
+                case Ended it -> why = it.why();
+                case Stop _ -> {}
+            }
         }
         if (why == null) {
             current.close();
             return false;
         }
-        if (why.equals(COPIED)) {
-            delayMillis = 0;
-        } else {
-            LOG.warn("Node {} leaves its cluster and reopens, because {}", nodeId, why);
-        }
+        LOG.warn("Node {} leaves its cluster and reopens, because {}", nodeId, why);
         lastFailure = why;
         current.abandon();
         if (clock.nanoTime() - openedNanos > STABLE_NANOS) {
@@ -197,16 +200,29 @@ final class MemberSupervisor implements AutoCloseable {
         return true;
     }
 
+    /** Closes the current opening after a step that is no failure. */
+    private void closeAfter(String step) {
+        lastFailure = step;
+        delayMillis = 0;
+        current.abandon();
+    }
+
     /** Returns null on success, and otherwise the reason to reopen the node. */
-    private @Nullable String join(List<Member> members) {
+    private @Nullable String join() {
         try {
-            if (current.join(members)) {
+            if (current.join()) {
                 hasJoined = true;
-                LOG.info("Node {} has joined its cluster of {} nodes", nodeId, members.size());
+                LOG.info(
+                        "Node {} has joined its cluster of {} nodes",
+                        nodeId,
+                        current.member().size());
             }
             return null;
         } catch (IOException failed) {
-            if (!hasJoined) {
+            if (current.bundles().lackedEngine()) {
+                // A copy waits for the jar, or brings metadata that no longer needs it.
+                faults.requestCopy();
+            } else if (!hasJoined) {
                 throw new RefusedException(
                         Reason.NOT_READY,
                         "node "
@@ -225,12 +241,12 @@ final class MemberSupervisor implements AutoCloseable {
         try {
             current.activate();
         } catch (IOException | RuntimeException failed) {
-            if (unwrap(failed) instanceof RefusedException refused
+            if (Stages.cause(failed) instanceof RefusedException refused
                     && refused.refusal().reason() == Reason.INVALID_CONFIG) {
                 throw refused;
             }
             LOG.debug("The activation in term {} failed", term, failed);
-            return "it cannot start serving: " + PlainFailure.text(unwrap(failed));
+            return "it cannot start serving: " + PlainFailure.text(Stages.cause(failed));
         }
         while (!current.isReady() && events.queue.isEmpty()) {
             TimeUnit.MILLISECONDS.sleep(READY_POLL_MILLIS);
@@ -292,16 +308,10 @@ final class MemberSupervisor implements AutoCloseable {
     }
 
     private static RefusedException refusal(Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = Stages.cause(failure);
         return cause instanceof RefusedException refused
                 ? refused
                 : new RefusedException(Reason.NOT_READY, PlainFailure.text(cause));
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
     }
 
     /** Stops the node and waits for that. An active node drains and hands its leadership over. */

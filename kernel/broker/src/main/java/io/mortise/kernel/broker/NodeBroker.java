@@ -9,6 +9,7 @@ import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.MetadataQuorum;
+import io.mortise.spi.broker.Quotas;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.broker.Tracing;
@@ -37,6 +38,7 @@ final class NodeBroker implements Broker {
     private final LogDirectories directories;
     private final Tracing tracing;
     private final MemoryBudget memory;
+    private final Quotas quotas;
     private final @Nullable ClusterNode cluster;
     private final ReplicaSet single;
 
@@ -56,6 +58,7 @@ final class NodeBroker implements Broker {
             LogDirectories directories,
             Tracing tracing,
             MemoryBudget memory,
+            Quotas quotas,
             @Nullable ClusterNode cluster) {
         this.clusterId = clusterId;
         this.nodeId = nodeId;
@@ -70,6 +73,7 @@ final class NodeBroker implements Broker {
         this.directories = directories;
         this.tracing = tracing;
         this.memory = memory;
+        this.quotas = quotas;
         this.cluster = cluster;
         this.single = new ReplicaSet(List.of(nodeId), List.of(nodeId));
         this.self = new Node(nodeId, List.of());
@@ -112,6 +116,11 @@ final class NodeBroker implements Broker {
     }
 
     @Override
+    public Quotas quotas() {
+        return quotas;
+    }
+
+    @Override
     public String clusterId() {
         return clusterId;
     }
@@ -138,8 +147,29 @@ final class NodeBroker implements Broker {
     }
 
     @Override
+    public List<Node> brokerNodes() {
+        return cluster == null ? List.of() : cluster.brokers().serving();
+    }
+
+    @Override
+    public int featureLevel() {
+        return metadata.featureLevel().number();
+    }
+
+    @Override
     public ReplicaSet replicas() {
         return cluster == null ? single : cluster.replicas();
+    }
+
+    @Override
+    public List<Member> otherMembers() {
+        if (cluster == null) {
+            return List.of();
+        }
+        return cluster.status().members().stream()
+                .filter(it -> it.id() != nodeId)
+                .map(it -> new Member(it.id(), it.reachable(), it.resources()))
+                .toList();
     }
 
     @Override

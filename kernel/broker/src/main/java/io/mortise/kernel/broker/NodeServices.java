@@ -38,6 +38,7 @@ record NodeServices(
         Readiness readiness,
         LogDisks disks,
         LogHost logs,
+        RemoteStorage remote,
         BrokerTopics topics,
         Function<TopicId, String> topicNames,
         OpenTransactions openTransactions,

@@ -47,7 +47,7 @@ final class OrderClockFile implements AutoCloseable {
     /** Advances {@code order} to the stored clock, and starts to watch it. May block. */
     OrderClockFile(FileLayer files, AppendOrder order, Clock clock, Scheduler scheduler)
             throws IOException {
-        this.file = new SmallFile(files, "", "order-clock", MAGIC, 1);
+        this.file = file(files);
         this.order = order;
         this.clock = clock;
         ByteBuffer body = file.read();
@@ -56,6 +56,21 @@ final class OrderClockFile implements AutoCloseable {
             order.advanceTo(stored);
         }
         this.checks = scheduler.repeat(this::check, CHECK_NANOS);
+    }
+
+    private static SmallFile file(FileLayer files) {
+        return new SmallFile(files, "", "order-clock", MAGIC, 1);
+    }
+
+    /** Returns the stored clock of a node that does not serve clients, or 0. */
+    static long read(FileLayer files) throws IOException {
+        ByteBuffer body = file(files).read();
+        return body == null ? 0 : body.getLong();
+    }
+
+    /** Stores the clock of a node that does not serve clients. */
+    static void write(FileLayer files, long stamp) throws IOException {
+        file(files).write(ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
     }
 
     private synchronized void check() {

@@ -15,6 +15,8 @@ import io.mortise.kernel.metadata.ImageChunks;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.metrics.BrokerMetrics;
 import io.mortise.kernel.partition.file.EpochFloor;
@@ -40,7 +42,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Creates a data directory from a backup, using the storage plugins that a broker with the same
@@ -51,14 +55,25 @@ import java.util.random.RandomGenerator;
 final class Restore {
     private static final String METADATA = "metadata";
     private static final String PLUGINS = "plugins";
+    private static final String DOWNLOAD = "download";
     private static final String OF_FILE_SYSTEM = "lost+found";
 
     private final BrokerOptions options;
     private final FileLayer from;
     private final String name;
+
+    /** Committed to the restored metadata. */
+    private final List<MetadataRecord> records;
+
     private final RandomGenerator random = SystemRandom.secure();
 
-    private Restore(BrokerOptions options, Path backup) throws IOException {
+    private interface Staging {
+        BackupSummary fill(DiskFileLayer files) throws IOException, InterruptedException;
+    }
+
+    private Restore(BrokerOptions options, Path backup, List<MetadataRecord> records)
+            throws IOException {
+        this.records = records;
         Path file = backup.toAbsolutePath().normalize();
         this.options = options;
         this.from = DiskFileLayer.ownerOnly(folder(file));
@@ -89,16 +104,46 @@ final class Restore {
      */
     static BackupSummary run(BrokerOptions options, Path backup)
             throws IOException, InterruptedException {
-        return new Restore(options, backup).run();
+        return stage(options, new Restore(options, backup, List.of())::restore);
     }
 
-    private BackupSummary run() throws IOException, InterruptedException {
-        if (options.config().cluster() != null) {
-            throw new RefusedException(
-                    Reason.UNSUPPORTED,
-                    "restoring into a cluster is not supported yet; remove the section 'cluster'"
-                            + " from mortise.yaml to restore a single node");
+    /** Like {@link #run}, for the newest backup in the object store, which it takes over. */
+    static BackupSummary fromStore(BrokerOptions options) throws IOException, InterruptedException {
+        return stage(
+                options,
+                files -> {
+                    DiskFileLayer scratch = files.below(DOWNLOAD);
+                    var fetched =
+                            RemoteRestore.fetch(
+                                    options,
+                                    scratch,
+                                    found -> requireNode(options, found, "the backup"));
+                    BackupSummary restored =
+                            new Restore(
+                                            options,
+                                            scratch.root().resolve(RemoteRestore.FILE),
+                                            fetched.records())
+                                    .restore(files);
+                    delete(files, DOWNLOAD);
+                    return restored;
+                });
+    }
+
+    /** Validates the newest backup in the object store, in a temporary folder. */
+    static BackupSummary verifyInStore(BrokerOptions options)
+            throws IOException, InterruptedException {
+        var temporary = new DiskFileLayer(Path.of(System.getProperty("java.io.tmpdir")));
+        String folder = "mortise-verify-" + Long.toHexString(SystemRandom.secure().nextLong());
+        try {
+            return RemoteRestore.fetch(options, temporary.below(folder), null).summary();
+        } finally {
+            delete(temporary, folder);
         }
+    }
+
+    private static BackupSummary stage(BrokerOptions options, Staging staging)
+            throws IOException, InterruptedException {
+
         Path data = options.data();
         var around = new DiskFileLayer(folder(data));
         String place = data.getFileName().toString();
@@ -114,7 +159,7 @@ final class Restore {
         boolean existed = around.exists(place);
         DiskFileLayer files = around.below(place);
         try {
-            BackupSummary restored = restore(files.below(DataDirectory.RESTORING));
+            BackupSummary restored = staging.fill(files.below(DataDirectory.RESTORING));
             moveUp(files);
             return restored;
         } catch (IOException | RuntimeException | InterruptedException failed) {
@@ -179,26 +224,23 @@ final class Restore {
     private BackupSummary restore(DiskFileLayer files) throws IOException, InterruptedException {
         files.createDirectories(PLUGINS);
         BackupSummary found;
+        int formatVersion;
         try (var bundles = new Bundles(files)) {
             found = BackupScan.read(from, name, bundles);
+            formatVersion = bundles.formatVersion;
         }
         files.forceDirectory(PLUGINS);
         int node = options.config().nodeId();
-        if (found.about().nodeId() != node) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    name
-                            + " holds the data of node "
-                            + found.about().nodeId()
-                            + ", but the configuration is for node "
-                            + node);
-        }
+        requireNode(options, found, name);
         String cluster = found.about().clusterId();
         String where = files.root().toString();
         try (DataDirectory _ = DataDirectory.open(files, where, node, cluster, random)) {
+            PendingMigration.schedule(files, formatVersion);
             ImageChunks.createLocalLog(files, METADATA, found.metadata());
             if (found.highestEpoch() >= 0) {
-                new EpochFloor(files.below("partitions")).reserveAtLeast(found.highestEpoch());
+                new EpochFloor(files.below("partitions"))
+                        .reserveAtLeast(
+                                Math.addExact(found.highestEpoch(), RestoreMark.EPOCH_MARGIN));
             }
             logs(files, found, new LogDirectoryIdentity(cluster, node));
         }
@@ -209,6 +251,24 @@ final class Restore {
             }
         }
         return found;
+    }
+
+    private static void requireNode(BrokerOptions options, BackupSummary found, String name) {
+        int node = options.config().nodeId();
+        // The partitions of a cluster name no node.
+        boolean fitsAnyNode =
+                found.image().topics().values().stream()
+                        .flatMap(it -> it.partitions().stream())
+                        .allMatch(it -> it.leader() == PartitionEntry.ACTIVE_NODE);
+        if (found.about().nodeId() != node && !fitsAnyNode) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    name
+                            + " holds the data of node "
+                            + found.about().nodeId()
+                            + ", but the configuration is for node "
+                            + node);
+        }
     }
 
     private void logs(DiskFileLayer files, BackupSummary found, LogDirectoryIdentity identity)
@@ -223,8 +283,20 @@ final class Restore {
                 var metadata =
                         Metadata.open(
                                 new LocalMetadataLog(files, METADATA, 4 << 20), scheduler, random);
-                var plugins = host(files, scheduler, metadata)) {
+                var plugins = host(options, files, scheduler, metadata)) {
             requireAll(directories);
+            metadata.change(
+                            now ->
+                                    new Metadata.Change<>(
+                                            Stream.concat(
+                                                            RestoreMark.records(
+                                                                    now, found.highestEpoch())
+                                                                    .stream(),
+                                                            records.stream())
+                                                    .toList(),
+                                            true))
+                    .toCompletableFuture()
+                    .join();
             var clock = new SystemClock();
             var environment = new PluginEnvironment(clock, scheduler, random, metrics, metadata);
             MetadataImage image = found.image();
@@ -258,7 +330,11 @@ final class Restore {
         }
     }
 
-    private PluginHost host(DiskFileLayer files, VirtualThreadScheduler scheduler, Metadata known)
+    static PluginHost host(
+            BrokerOptions options,
+            DiskFileLayer files,
+            VirtualThreadScheduler scheduler,
+            Metadata known)
             throws IOException {
         Path bundles = options.bundles();
         var exports = SystemExports.of(Restore.class.getClassLoader());
@@ -278,14 +354,20 @@ final class Restore {
         return host;
     }
 
-    /** Restores the installed plugin bundles. */
+    /** Restores the installed plugin bundles, and notes the backup's format version. */
     private static final class Bundles implements BackupVisitor, AutoCloseable {
         private final FileLayer files;
         private @Nullable StorageFile open;
         private long position;
+        private int formatVersion;
 
         Bundles(FileLayer files) {
             this.files = files;
+        }
+
+        @Override
+        public void formatVersion(int version) {
+            formatVersion = version;
         }
 
         @Override

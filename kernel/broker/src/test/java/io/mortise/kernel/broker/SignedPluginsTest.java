@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -201,12 +203,15 @@ class SignedPluginsTest {
         assertThat(broker.install(bundle, sign(acme, bundle)).signer()).isEqualTo("acme");
     }
 
-    @Test
-    void aSignatureComesInEitherAlphabetOfBase64() throws Exception {
-        byte[] signature = sign(acme, bundle);
+    @ParameterizedTest
+    @ValueSource(strings = {"Ab", "+b", "++", "/+"})
+    void aSignatureComesInEitherAlphabetOfBase64(String firstDigits) {
+        byte[] signature = Base64.getDecoder().decode(firstDigits + "+/9w".repeat(21));
         String usual = Base64.getMimeEncoder(40, new byte[] {'\n'}).encodeToString(signature);
         assertThat(BundleSignature.parse(usual + "\n")).isEqualTo(signature);
         assertThat(BundleSignature.parse(usual.replace('+', ' '))).isEqualTo(signature);
+        assertThat(BundleSignature.parse("  " + usual.replace('+', ' ') + " "))
+                .isEqualTo(signature);
         assertThat(BundleSignature.parse(Base64.getUrlEncoder().encodeToString(signature)))
                 .isEqualTo(signature);
         assertThatThrownBy(() -> BundleSignature.parse("abc"))

@@ -5,12 +5,21 @@ package io.mortise.kernel.cluster;
 
 import io.mortise.kernel.cluster.ClusterStatus.NodeStatus;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.group.LogLostException;
+import io.mortise.kernel.cluster.member.DirectoryContents;
+import io.mortise.kernel.cluster.member.DirectoryContents.Owner;
+import io.mortise.kernel.cluster.member.KnownMembers;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.Members;
+import io.mortise.kernel.cluster.member.NodeInventory;
 import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.member.NodeRole;
 import io.mortise.kernel.cluster.member.PeerStatus;
+import io.mortise.kernel.cluster.member.Roster;
 import io.mortise.kernel.cluster.peer.ClusterKey;
+import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerLink;
+import io.mortise.kernel.cluster.ratis.GroupMembers;
 import io.mortise.kernel.cluster.ratis.RatisGroupLog;
 import io.mortise.kernel.cluster.replication.ReplicaFaults;
 import io.mortise.kernel.cluster.replication.ReplicationOptions;
@@ -18,11 +27,18 @@ import io.mortise.kernel.cluster.replication.Replicator;
 import io.mortise.kernel.cluster.replication.Replicator.Role;
 import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.partition.LogHost;
+import io.mortise.kernel.plugin.PluginKind;
 import io.mortise.kernel.runtime.DedicatedThreads;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.spi.Durability;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.admin.Administration.Alarm;
 import io.mortise.spi.admin.Administration.Request;
@@ -30,6 +46,8 @@ import io.mortise.spi.admin.Administration.Response;
 import io.mortise.spi.broker.Broker.Node;
 import io.mortise.spi.broker.Broker.ReplicaSet;
 import io.mortise.spi.broker.MetadataQuorum;
+import io.mortise.spi.broker.NodeResources;
+import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 
@@ -40,16 +58,17 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * This node as a member of its cluster, from the opening of its logs until it leaves the group. One
@@ -60,9 +79,7 @@ public final class ClusterNode implements AutoCloseable {
     public static final long DIRECT_BYTES = 48 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
-    private static final String DIRECTORY = "cluster";
-    private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final int CHECKS_PER_REPAIR_TURN = 8;
+
     private static final long LAST_COMMITS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClusterConfig config;
@@ -71,26 +88,41 @@ public final class ClusterNode implements AutoCloseable {
     private final DiskFileLayer files;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final RandomGenerator random;
+
     private final Replicator replicator;
     private final NodeRegistry registry;
+    private final BrokerLeases brokers;
     private final ClusterView view;
+    private final ClusterMetrics metrics;
+    private final ReplicaMonitor monitor;
+    private final KnownMembers known;
+    private final ReplicaFaults faults;
+    private final boolean ofSingleNode;
+    private final Registration followingRoster;
     private final AdminForwarding forwarding = new AdminForwarding();
     private volatile List<Alarm> alarms = List.of();
     private volatile ClusterStatus status;
     private volatile ReplicaSet replicas;
+    private volatile boolean hasSeenLeader;
+    private volatile @Nullable NodeResources resources;
     private volatile @Nullable Members members;
     private volatile GroupStatus reportedGroup = GroupStatus.UNKNOWN;
+    private volatile @Nullable ClusterController controller;
+
+    /** The group that the metadata names, or null. */
+    private volatile @Nullable UUID storedGroup;
+
+    /** Why this directory must not vote again, or null. */
+    private volatile @Nullable String lostLog;
+
     private @Nullable PeerSources sources;
     private @Nullable Registration watching;
-
-    /** The number of consecutive checks at which the cluster could have spared this node. */
-    private int spareChecks;
 
     /**
      * Reads this node's checkpoint and metadata. May block.
      *
      * @param data the data directory, locked by this process
+     * @param ofSingleNode true if the data is still a single node's, so that its logs stay closed
      * @param metadata this node's local metadata log, not yet started
      * @param faults the faults that this process has found, also in earlier openings
      */
@@ -99,21 +131,32 @@ public final class ClusterNode implements AutoCloseable {
             int nodeId,
             @Nullable ClusterKey key,
             DiskFileLayer data,
+            boolean ofSingleNode,
             LocalMetadataLog metadata,
             ReplicaFaults faults,
             Clock clock,
             Scheduler scheduler,
             RandomGenerator random,
+            Metrics meters,
             Replicator.Listener listener)
             throws IOException {
         this.config = config;
         this.nodeId = nodeId;
         this.key = key;
-        this.files = data.below(DIRECTORY);
+        this.faults = faults;
+        this.ofSingleNode = ofSingleNode;
+        if (faults.takeIdentityRequest()) {
+            ClusterFolder.setAside(data);
+        }
+        this.files = data.below(ClusterFolder.NAME);
         data.forceDirectory("");
+        this.known = KnownMembers.open(config.peers(), nodeId, files, random);
+        if (ofSingleNode) {
+            faults.requestCopy();
+        }
         this.clock = clock;
         this.scheduler = scheduler;
-        this.random = random;
+
         this.replicator =
                 new Replicator(
                         ReplicationOptions.of(
@@ -128,14 +171,60 @@ public final class ClusterNode implements AutoCloseable {
                         random,
                         proposer -> DedicatedThreads.start("mortise-proposer", proposer),
                         new RoleEvents(listener));
-        replicator.onDamage(this::damaged);
+        this.monitor = new ReplicaMonitor(config, known, replicator, faults);
+        replicator.onDamage(this::yieldIfDamaged);
         this.registry = new NodeRegistry(replicator.metadata());
-        this.view = new ClusterView(config.peers(), nodeId);
+        this.brokers = new BrokerLeases(replicator.metadata());
+        this.followingRoster =
+                ClusterDefinitions.onRoster(replicator.metadata(), this::rosterStored);
+        this.view = new ClusterView(() -> known.roster().members(), nodeId);
         this.status =
                 new ClusterStatus(
-                        -1, 0, 0, -1, List.of(), List.of("this node is opening its logs"));
+                        -1,
+                        0,
+                        0,
+                        -1,
+                        featureLevel().number(),
+                        0,
+                        List.of(),
+                        List.of("this node is opening its logs"));
         this.replicas =
-                new ReplicaSet(config.peers().stream().map(Peer::id).toList(), List.of(nodeId));
+                new ReplicaSet(
+                        known.roster().members().stream().map(Member::nodeId).toList(),
+                        List.of(nodeId));
+        this.metrics = new ClusterMetrics(meters, nodeId, replicator, status);
+    }
+
+    private void rosterStored(Roster roster) {
+        storedGroup = roster.group();
+        known.learn(roster);
+    }
+
+    /** Returns true if the data must be converted before this node can {@link #join}. */
+    public boolean hasSingleNodeData() {
+        return ofSingleNode;
+    }
+
+    /** See {@link ClusterKey#fingerprints}. */
+    public List<String> keyFingerprints() {
+        return key == null ? List.of() : key.fingerprints();
+    }
+
+    public BrokerLeases brokers() {
+        return brokers;
+    }
+
+    public KnownMembers members() {
+        return known;
+    }
+
+    public int nodeId() {
+        return nodeId;
+    }
+
+    /** Sets the figures that this node reports to the others. Thread-safe. */
+    public void reportResources(NodeResources measured) {
+        resources = measured;
     }
 
     public Replicator replicator() {
@@ -144,12 +233,37 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Returns the number of nodes, each of which stores every partition. */
     public int size() {
-        return config.peers().size();
+        return known.roster().members().size();
     }
 
     /** Returns this node's view of the cluster, which is at most a fraction of a second old. */
     public ClusterStatus status() {
         return status;
+    }
+
+    /** See {@link Members#awaitsFounder}. */
+    public boolean awaitsFounder() {
+        Members connected = members;
+        return connected != null && connected.awaitsFounder();
+    }
+
+    private FeatureLevel featureLevel() {
+        return replicator.metadata().featureLevel();
+    }
+
+    /** Has the elected node raise the feature level as far as all nodes support it. */
+    public CompletionStage<?> raiseFeatureLevel() {
+        return Objects.requireNonNull(controller).raiseFeatureLevel();
+    }
+
+    /** Has the active node begin to remove a member; see {@link ClusterController#remove}. */
+    public void remove(int memberId) {
+        Objects.requireNonNull(controller).remove(memberId, this::status);
+    }
+
+    /** See {@link Members#removal}. Call it after {@link #connect}. */
+    public CompletionStage<Refusal> removal() {
+        return Objects.requireNonNull(members).removal();
     }
 
     /** Returns the nodes that store the partitions, as the active node sees them. */
@@ -160,10 +274,10 @@ public final class ClusterNode implements AutoCloseable {
     /** Returns the other nodes whose client addresses are known, whether or not they run. */
     public List<Node> otherNodes() {
         List<Node> nodes = new ArrayList<>();
-        for (Peer peer : config.peers()) {
-            NodeRegistry.Entry entry = registry.find(peer.id());
-            if (peer.id() != nodeId && entry != null) {
-                nodes.add(new Node(peer.id(), entry.endpoints()));
+        for (Member peer : known.roster().members()) {
+            NodeRegistry.Entry entry = registry.find(peer.nodeId());
+            if (peer.nodeId() != nodeId && entry != null) {
+                nodes.add(new Node(peer.nodeId(), entry.endpoints()));
             }
         }
         return nodes;
@@ -195,9 +309,15 @@ public final class ClusterNode implements AutoCloseable {
      * @throws io.mortise.spi.RefusedException if that node does not answer
      */
     public Response forward(int active, Request request) {
-        Peer peer =
-                config.peers().stream().filter(it -> it.id() == active).findFirst().orElseThrow();
-        return forwarding.forward(link(), peer, request, () -> group().leader() == active);
+        Member peer = known.roster().find(active);
+        if (peer == null) {
+            throw new RefusedException(Reason.NOT_LEADER, "the active node has changed. Try again");
+        }
+        return forwarding.forward(
+                link(),
+                new Peer(active, peer.host(), peer.port()),
+                request,
+                () -> group().leader() == active);
     }
 
     /** Returns true if another node is reachable and has reported that it serves clients. */
@@ -213,7 +333,22 @@ public final class ClusterNode implements AutoCloseable {
         return Objects.requireNonNull(members).link();
     }
 
-    private List<PeerStatus> peers() {
+    /** Returns each other voter's {@link NodeInventory#remoteEpoch}, by node id. */
+    public Map<Integer, Long> remoteEpochs() {
+        Map<Integer, Long> epochs = new TreeMap<>();
+        for (PeerStatus peer : otherVoters()) {
+            NodeReport report = peer.report();
+            epochs.put(peer.nodeId(), report == null ? 0 : report.inventory().remoteEpoch());
+        }
+        return epochs;
+    }
+
+    private List<PeerStatus> otherVoters() {
+        return peers().stream().filter(it -> known.roster().hasVoter(it.nodeId())).toList();
+    }
+
+    /** Returns the status of the other members. */
+    public List<PeerStatus> peers() {
         Members connected = members;
         return connected == null ? List.of() : connected.peers();
     }
@@ -221,23 +356,28 @@ public final class ClusterNode implements AutoCloseable {
     /**
      * Opens the peer link.
      *
-     * @return a stage that completes with the members once the cluster has been founded
+     * @return a stage that completes once this node has founded the cluster or has been admitted
      */
-    public CompletionStage<List<Member>> connect(LogHost logs, NodeDescription self)
-            throws IOException {
+    public CompletionStage<Void> connect(LogHost logs, NodeDescription self) {
         Members opened =
                 Members.open(
-                        config,
-                        nodeId,
+                        config.peers(),
+                        known,
                         key,
-                        files,
-                        () -> report(logs, self),
+                        new Members.LocalNode(
+                                () -> report(logs, self),
+                                this::contents,
+                                FeatureLevel.LATEST.number()),
                         scheduler,
-                        clock,
-                        random);
+                        clock);
         members = opened;
+        String unreachable = opened.link().loopbackWarning();
+        if (unreachable != null) {
+            LOG.warn("Node {} may be unreachable: {}", nodeId, unreachable);
+        }
         opened.link()
-                .serveCopies(
+                .serve(
+                        FrameKind.COPY,
                         request ->
                                 CompletableFuture.supplyAsync(
                                         () -> replicator.serveCopy(request), scheduler::execute));
@@ -245,8 +385,18 @@ public final class ClusterNode implements AutoCloseable {
                 .holdRelayedWhile(
                         () -> replicator.role() == Role.ACTIVE && !self.ready().getAsBoolean());
         watch(logs, self);
-        watching = scheduler.repeat(() -> watch(logs, self), WATCH_NANOS);
-        return opened.founded();
+        watching = scheduler.repeat(() -> watch(logs, self), ReplicaMonitor.CHECK_NANOS);
+        return opened.entered();
+    }
+
+    private DirectoryContents contents() {
+        MetadataImage image = replicator.metadata().image();
+        Owner owner = image.version() == 0 ? Owner.NOBODY : Owner.MEMBER;
+        return new DirectoryContents(
+                ofSingleNode ? Owner.SINGLE_NODE : owner,
+                image.clusterId(),
+                storedGroup,
+                image.featureLevel().number());
     }
 
     /**
@@ -256,51 +406,55 @@ public final class ClusterNode implements AutoCloseable {
      * @return true if the node has joined
      * @throws IOException if a log cannot be opened, or Ratis cannot start
      */
-    public boolean join(List<Member> founded) throws IOException {
-        if (replicator.isCopying()) {
-            LOG.info("Node {} copies what it lacks from the other nodes", nodeId);
-            sources = new PeerSources(Objects.requireNonNull(members), config.peers());
-            replicator.copy(sources);
-            return false;
-        }
-        replicator.start(
+    public boolean join() throws IOException {
+        var log =
                 new RatisGroupLog(
                         files,
-                        founded,
-                        nodeId,
+                        files.root(),
+                        new GroupMembers(
+                                known.founders(), known.self(), () -> known.roster().members()),
                         key,
                         config.electionTimeoutMillis(),
                         config.maxRaftLogBytes(),
-                        scheduler));
+                        clock,
+                        scheduler);
+        if (replicator.isCopying()) {
+            LOG.info("Node {} copies what it lacks from the other nodes", nodeId);
+            sources = new PeerSources(Objects.requireNonNull(members));
+            replicator.copy(sources, log);
+            return false;
+        }
+        controller = new ClusterController(Objects.requireNonNull(members), replicator, log);
+        try {
+            replicator.start(log);
+        } catch (LogLostException lost) {
+            LOG.warn(
+                    "Node {} cannot vote, because {}. It returns as a new member once another node"
+                            + " is active",
+                    nodeId,
+                    lost.getMessage());
+            lostLog = lost.getMessage();
+            return false;
+        }
         return replicator.role() != Role.ENDED;
     }
 
     /**
-     * Returns the status of the group. A node that copies is not in it, and knows the leader from
-     * the other nodes' reports.
+     * Returns the status of the group. A node that copies or joins is not in it, and knows the
+     * leader from the other nodes' reports.
      */
     public GroupStatus group() {
-        return replicator.isCopying() ? reportedGroup : replicator.status();
+        boolean outside =
+                replicator.isCopying()
+                        || lostLog != null
+                        || !known.hasEntered()
+                        || (known.self().membership().isJoining()
+                                && replicator.role() != Role.ACTIVE);
+        return outside ? reportedGroup : replicator.status();
     }
 
-    private void damaged() {
-        if (replicator.role() == Role.ACTIVE) {
-            yieldIfDamaged();
-        }
-    }
-
-    /**
-     * Ends the leadership of a node with damaged records, unless every other node has some too. The
-     * node remains a voter, because its Raft log is intact.
-     */
     private void yieldIfDamaged() {
-        String own = replicator.damage();
-        if (own != null
-                && peers().stream()
-                        .map(PeerStatus::report)
-                        .anyMatch(it -> it == null || it.damage() == null)) {
-            replicator.failed("another node may have an intact copy of " + own);
-        }
+        monitor.yieldIfDamaged(otherVoters());
     }
 
     /** Passes role changes on, except an election that this node must decline. */
@@ -331,32 +485,59 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private NodeReport report(LogHost logs, NodeDescription self) {
-        Role role = replicator.role();
+        GroupStatus group = replicator.status();
+        if (group.leader() >= 0) {
+            hasSeenLeader = true;
+        }
+        String lost = lostLog;
+        NodeInventory inventory = self.inventory().get();
+        NodeRole role =
+                switch (replicator.role()) {
+                    case OPENING, ENDED -> NodeRole.OPENING;
+                    case COPYING -> NodeRole.COPYING;
+                    case PASSIVE -> lost == null ? NodeRole.PASSIVE : NodeRole.OPENING;
+                    case ACTIVE -> NodeRole.ACTIVE;
+                };
         return new NodeReport(
                 self.version(),
-                (role == Role.ENDED ? Role.OPENING : role).name().toLowerCase(Locale.ROOT),
-                replicator.status().term(),
+                role,
+                hasSeenLeader ? group.term() : 0,
                 replicator.appliedIndex(),
+                resources,
                 logs.fullDisks().stream().findFirst().orElse(null),
                 replicator.damage(),
                 replicator.copyProgress(),
-                self.lastFailure(),
+                lost == null ? self.lastFailure() : lost + ". It waits for an active node",
                 logs.engines().keySet(),
                 self.endpoints(),
-                self.settings(),
-                self.ready().getAsBoolean());
+                self.settings().get(),
+                self.ready().getAsBoolean(),
+                FeatureLevel.LATEST.number(),
+                inventory.plugins().stream()
+                        .map(NodeInventory.Plugin::id)
+                        .collect(Collectors.toSet()),
+                monitor.health(logs),
+                inventory);
     }
 
     /**
-     * Returns those of this node's engines that a topic may use. Every member must run them, and
-     * they must either force their data or store none.
+     * Returns those of this node's engines that a topic may use. Every voter must run them or be
+     * going to fetch them, and they must either force their data or store none.
      */
     public Map<String, Set<Durability>> sharedEngines(Map<String, Set<Durability>> local) {
         Map<String, Set<Durability>> shared = new TreeMap<>(local);
         shared.values().removeIf(it -> it.contains(Durability.OS) && !it.contains(Durability.DISK));
-        for (PeerStatus peer : peers()) {
+        List<String> installed =
+                replicator.metadata().image().plugins().values().stream()
+                        .filter(
+                                it ->
+                                        it.kind().equals(PluginKind.STORAGE.text())
+                                                && !it.hash().isEmpty())
+                        .map(PluginEntry::id)
+                        .toList();
+        for (PeerStatus peer : otherVoters()) {
             NodeReport report = peer.report();
-            if (report != null) {
+            if (report != null && (peer.reachable() || report.plugins().containsAll(installed))) {
                 shared.keySet().retainAll(report.engines());
             }
         }
@@ -366,16 +547,30 @@ public final class ClusterNode implements AutoCloseable {
     private void watch(LogHost logs, NodeDescription self) {
         NodeReport own = report(logs, self);
         List<PeerStatus> peers = peers();
-        replicator.reportFullDisk(ClusterView.fullDisk(own, peers));
+
         reportedGroup = ClusterView.reportedGroup(peers);
+        if (lostLog != null && reportedGroup.leader() >= 0 && replicator.role() != Role.ENDED) {
+            faults.requestNewIdentity();
+            replicator.failed(lostLog);
+        }
+        String loopback = link().loopbackWarning();
+        view.warnUntilInSync(
+                loopback != null ? loopback : Objects.requireNonNull(members).waitingFor());
         ClusterStatus before = status;
         ClusterStatus now =
-                view.update(group(), replicator.checkpointIndex(), own, peers, clock.nanoTime());
+                view.update(
+                        group(),
+                        replicator.checkpointIndex(),
+                        featureLevel().number(),
+                        own,
+                        peers,
+                        clock.nanoTime());
         status = now;
+        metrics.update(now);
         alarms = view.alarms();
         replicas =
                 new ReplicaSet(
-                        replicas.all(),
+                        now.members().stream().map(NodeStatus::id).toList(),
                         now.members().stream()
                                 .filter(it -> it.inSync() || it.id() == nodeId)
                                 .map(NodeStatus::id)
@@ -387,38 +582,17 @@ public final class ClusterNode implements AutoCloseable {
                     now.active(),
                     now.term());
         }
-        now.warnings().stream()
-                .filter(
-                        it ->
-                                it.endsWith(ClusterView.MUST_BE_EQUAL)
-                                        && !before.warnings().contains(it))
+        view.differences().stream()
+                .filter(it -> !before.warnings().contains(it))
                 .forEach(it -> LOG.warn("The configuration of {}", it));
         if (replicator.role() == Role.ACTIVE) {
+            Objects.requireNonNull(controller).check(now, own);
             registry.update(nodeId, own);
             peers.forEach(this::register);
         }
-        if (own.damage() != null) {
-            repairIfSpare();
-        }
-    }
-
-    /**
-     * Leaves the group to repair damage while the other nodes are a majority. Nodes wait for
-     * different times, so that two do not leave at once. An active node that has damage like all
-     * others gives way as soon as one of them is repaired.
-     */
-    private void repairIfSpare() {
-        List<Integer> inSync = replicas.inSync();
-        List<PeerStatus> others =
-                peers().stream().filter(it -> inSync.contains(it.nodeId())).toList();
-        spareChecks = others.size() > size() / 2 ? spareChecks + 1 : 0;
-        if (spareChecks <= CHECKS_PER_REPAIR_TURN * (1 + replicas.all().indexOf(nodeId))) {
-            return;
-        }
-        if (replicator.role() == Role.ACTIVE) {
-            yieldIfDamaged();
-        } else {
-            replicator.repair();
+        monitor.check(logs, own, otherVoters(), replicas.inSync());
+        for (PeerStatus peer : peers) {
+            link().relayed().observe(peer.nodeId(), peer.reachable(), ReplicaMonitor.CHECK_NANOS);
         }
     }
 
@@ -451,6 +625,7 @@ public final class ClusterNode implements AutoCloseable {
             watching.close();
         }
         registry.close();
+        followingRoster.close();
         if (sources != null) {
             sources.disconnect();
         }

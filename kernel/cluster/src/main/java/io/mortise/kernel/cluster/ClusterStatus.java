@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.cluster;
 
+import io.mortise.spi.broker.NodeResources;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -13,6 +15,8 @@ import java.util.List;
  * @param active the id of the active node, or -1 if none is known
  * @param firstIndex the oldest entry in this node's Raft log
  * @param checkpointIndex the last entry that this node's checkpoint covers, or -1
+ * @param featureLevel the level whose formats the nodes write
+ * @param toleratedFailures the number of nodes in sync beyond a majority
  * @param warnings the conditions that an operator should correct
  */
 public record ClusterStatus(
@@ -20,6 +24,8 @@ public record ClusterStatus(
         long term,
         long firstIndex,
         long checkpointIndex,
+        int featureLevel,
+        int toleratedFailures,
         List<NodeStatus> members,
         List<String> warnings) {
     public ClusterStatus {
@@ -27,20 +33,39 @@ public record ClusterStatus(
         warnings = List.copyOf(warnings);
     }
 
+    /** Returns true if a node votes and has caught up with the active node. */
+    public boolean isInSync(int nodeId) {
+        return members.stream().anyMatch(it -> it.id() == nodeId && it.inSync());
+    }
+
     /**
      * One member of the cluster.
      *
      * @param role {@code active}, {@code passive}, {@code opening}, {@code copying} or {@code
      *     unreachable}
+     * @param resources its process and disks, or null if it is unreachable or has not reported them
      * @param version the version of Mortise, or null if it is unknown
      * @param commitIndex the last entry that the member knows to be committed, or -1 if unknown
-     * @param inSync true if it is reachable and has recently caught up with the active node
+     * @param inSync true if it votes, is reachable and has recently caught up with the active node
+     * @param maxFeatureLevel the highest level that it supports, or null if that is unknown
+     * @param directoryId the identity of its data directory, or empty before the founding
+     * @param membership {@code joining}, {@code voter} or {@code leaving}
+     * @param keys the fingerprints of its cluster keys, beginning with the one that it presents
      */
     public record NodeStatus(
             int id,
             String address,
             String role,
+            @Nullable NodeResources resources,
             @Nullable String version,
             long commitIndex,
-            boolean inSync) {}
+            boolean inSync,
+            @Nullable Integer maxFeatureLevel,
+            String directoryId,
+            String membership,
+            List<String> keys) {
+        public boolean reachable() {
+            return !role.equals(ClusterView.UNREACHABLE);
+        }
+    }
 }

@@ -5,11 +5,11 @@ package io.mortise.kernel.cluster;
 
 import io.mortise.kernel.cluster.ClusterStatus.NodeStatus;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.member.Member;
+import io.mortise.kernel.cluster.member.Membership;
 import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.member.NodeRole;
 import io.mortise.kernel.cluster.member.PeerStatus;
-import io.mortise.kernel.config.ClusterConfig;
-import io.mortise.kernel.config.MetadataConfig.Peer;
-import io.mortise.kernel.partition.core.DiskGuard;
 import io.mortise.spi.admin.Administration.Alarm;
 
 import org.jspecify.annotations.Nullable;
@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Derives the status of the cluster from the group's status and the nodes' reports. Not
@@ -29,11 +29,8 @@ final class ClusterView {
     /** A member is in sync if it has had all committed entries within this time. */
     private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The end of each warning about a setting that differs between nodes. */
-    static final String MUST_BE_EQUAL = ", which must be equal on all nodes";
-
     private static final long MAX_CLOCK_SKEW_MILLIS = 1_000;
-    private static final String UNREACHABLE = "unreachable";
+    static final String UNREACHABLE = "unreachable";
 
     /**
      * The progress of one member.
@@ -43,41 +40,62 @@ final class ClusterView {
      */
     private record CatchUp(long targetIndex, long targetNanos, long currentNanos) {}
 
-    private final List<Peer> configured;
+    private final Supplier<List<Member>> roster;
     private final int nodeId;
     private final Map<Integer, CatchUp> catchUps = new HashMap<>();
     private final List<Alarm> alarms = new ArrayList<>();
 
-    ClusterView(List<Peer> configured, int nodeId) {
-        this.configured = configured;
+    private final List<String> differences = new ArrayList<>();
+    private @Nullable String joinWarning;
+
+    ClusterView(Supplier<List<Member>> roster, int nodeId) {
+        this.roster = roster;
         this.nodeId = nodeId;
+    }
+
+    /** Sets a warning that may explain why this node is not in sync, or null. */
+    void warnUntilInSync(@Nullable String warning) {
+        joinWarning = warning;
     }
 
     /** Returns the current status. Call it regularly, because it tracks how long members lag. */
     ClusterStatus update(
             GroupStatus group,
             long checkpointIndex,
+            int featureLevel,
             NodeReport own,
             List<PeerStatus> peers,
             long nowNanos) {
         alarms.clear();
+        differences.clear();
         Map<Integer, PeerStatus> all = new HashMap<>();
         all.put(nodeId, new PeerStatus(nodeId, true, own, 0, null));
         peers.forEach(peer -> all.put(peer.nodeId(), peer));
         List<NodeStatus> members = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        for (Peer peer : configured) {
+        List<Member> listed = roster.get();
+        for (Member peer : listed) {
             PeerStatus state =
-                    all.getOrDefault(peer.id(), new PeerStatus(peer.id(), false, null, 0, null));
+                    all.getOrDefault(
+                            peer.nodeId(), new PeerStatus(peer.nodeId(), false, null, 0, null));
             NodeStatus member = describe(peer, state, group, nowNanos);
             members.add(member);
-            addWarnings(member, state, own, group, warnings);
+            addWarnings(peer.membership(), member, state, own, group, warnings);
+            if (joinWarning != null && peer.nodeId() == nodeId && !member.inSync()) {
+                warnings.addFirst(joinWarning);
+            }
         }
+        warnings.addAll(NodeDifferences.plugins(all.values()));
         boolean hasActive =
                 members.stream()
                         .anyMatch(
-                                it -> it.id() == group.leader() && !it.role().equals(UNREACHABLE));
-        int majority = configured.size() / 2 + 1;
+                                it ->
+                                        it.id() == group.leader()
+                                                && !it.role().equals(UNREACHABLE)
+                                                && !it.role().equals(NodeRole.COPYING.text()));
+        int voters = (int) listed.stream().filter(it -> !it.membership().isJoining()).count();
+        int majority = voters / 2 + 1;
+        int spare = (int) members.stream().filter(NodeStatus::inSync).count() - majority;
         if (!hasActive) {
             warnings.addFirst(
                     alarm(
@@ -85,9 +103,16 @@ final class ClusterView {
                             "no node is active: an election needs "
                                     + majority
                                     + " of the "
-                                    + configured.size()
-                                    + " nodes, and the first one needs all"));
-        } else if (members.stream().filter(NodeStatus::inSync).count() <= majority) {
+                                    + voters
+                                    + " nodes, and the first one needs all"
+                                    + (listed.stream()
+                                                    .anyMatch(
+                                                            it ->
+                                                                    it.membership()
+                                                                            == Membership.LEAVING)
+                                            ? ". A leaving node may have lost its vote already"
+                                            : "")));
+        } else if (spare <= 0) {
             warnings.add("the cluster tolerates no further failure");
         }
         return new ClusterStatus(
@@ -95,6 +120,8 @@ final class ClusterView {
                 group.term(),
                 group.firstIndex(),
                 checkpointIndex,
+                featureLevel,
+                hasActive ? Math.max(0, spare) : 0,
                 members,
                 warnings);
     }
@@ -107,7 +134,7 @@ final class ClusterView {
             NodeReport report = peer.report();
             if (peer.reachable() && report != null) {
                 applied.put(peer.nodeId(), report.appliedIndex());
-                if (report.role().equals("active") && report.term() > newest.term()) {
+                if (report.role() == NodeRole.ACTIVE && report.term() > newest.term()) {
                     newest = new GroupStatus(peer.nodeId(), report.term(), 0, Map.of());
                 }
             }
@@ -120,33 +147,59 @@ final class ClusterView {
         return List.copyOf(alarms);
     }
 
+    /**
+     * Returns those warnings of the last update that name a setting which differs between nodes.
+     */
+    List<String> differences() {
+        return List.copyOf(differences);
+    }
+
     /** Raises an alarm, and returns its message. */
     private String alarm(String name, String message) {
         alarms.add(new Alarm(name, message));
         return message;
     }
 
-    private NodeStatus describe(Peer peer, PeerStatus state, GroupStatus group, long nowNanos) {
+    private NodeStatus describe(Member peer, PeerStatus state, GroupStatus group, long nowNanos) {
         NodeReport report = state.report();
         String role =
-                !state.reachable() || report == null ? UNREACHABLE : role(peer, report, group);
-        long commitIndex = group.commitIndexes().getOrDefault(peer.id(), -1L);
-        boolean inGroup = role.equals("active") || role.equals("passive");
-        boolean caughtUp = hasCaughtUp(peer.id(), commitIndex, group, nowNanos);
+                !state.reachable() || report == null
+                        ? UNREACHABLE
+                        : role(peer, report, group).text();
+        long commitIndex = group.commitIndexes().getOrDefault(peer.nodeId(), -1L);
+        // A node reports the term 0 until a leader has reached it.
+        boolean votes =
+                report != null
+                        && !peer.membership().isJoining()
+                        && role(peer, report, group).isInGroup()
+                        && report.term() > 0
+                        && !report.health().truncated();
+        if (!votes) {
+            catchUps.remove(peer.nodeId());
+        }
         return new NodeStatus(
-                peer.id(),
-                ClusterConfig.address(peer.host(), peer.port()),
+                peer.nodeId(),
+                peer.address(),
                 role,
+                state.reachable() && report != null ? report.resources() : null,
                 report == null ? null : report.version(),
                 commitIndex,
-                inGroup && caughtUp);
+                votes
+                        && hasCaughtUp(peer.nodeId(), commitIndex, group, nowNanos)
+                        && state.reachable(),
+                report == null ? null : report.maxFeatureLevel(),
+                peer.directoryId(),
+                peer.membership().text(),
+                report == null ? List.of() : report.inventory().keys());
     }
 
     /** Returns a node's role. A deposed node reopens, although its last report may not say so. */
-    private static String role(Peer peer, NodeReport report, GroupStatus group) {
+    private static NodeRole role(Member peer, NodeReport report, GroupStatus group) {
         boolean deposed =
-                group.leader() >= 0 && group.leader() != peer.id() && report.term() <= group.term();
-        return report.role().equals("active") && deposed ? "opening" : report.role();
+                group.leader() >= 0
+                        && group.leader() != peer.nodeId()
+                        && report.term() <= group.term();
+        return report.role() == NodeRole.ACTIVE && deposed ? NodeRole.OPENING : report.role();
     }
 
     private boolean hasCaughtUp(int id, long commitIndex, GroupStatus group, long nowNanos) {
@@ -170,6 +223,7 @@ final class ClusterView {
     }
 
     private void addWarnings(
+            Membership membership,
             NodeStatus member,
             PeerStatus state,
             NodeReport own,
@@ -189,10 +243,28 @@ final class ClusterView {
         if (report.copy() != null) {
             warnings.add(
                     alarm("replica-behind", node + " is copying what it lacks: " + report.copy()));
-        } else if (report.role().equals("opening") && report.lastFailure() != null) {
+        } else if (report.role() == NodeRole.OPENING && report.lastFailure() != null) {
             warnings.add(
                     alarm("member-down", node + " is reopening, because " + report.lastFailure()));
-        } else if (!member.inSync() && group.leader() >= 0) {
+        } else if (membership.isJoining()) {
+            warnings.add(
+                    alarm(
+                            "replica-behind",
+                            node
+                                    + " does not vote yet"
+                                    + (membership == Membership.JOINING
+                                            ? ". A new node is added when all voters are in sync,"
+                                                    + " so start or remove any that is down"
+                                            : "")));
+        } else if (report.health().truncated()) {
+            warnings.add(
+                    alarm(
+                            "replica-behind",
+                            node
+                                    + " has lost the end of its Raft log, as after a power loss."
+                                    + " Until it has caught up, an election that needs its vote"
+                                    + " waits for all nodes"));
+        } else if (!member.inSync() && group.commitIndexes().containsKey(group.leader())) {
             warnings.add(
                     alarm(
                             "replica-behind",
@@ -200,14 +272,58 @@ final class ClusterView {
                                     + " has not caught up with the active node; if that persists,"
                                     + " see its log"));
         }
+        if (report.maxFeatureLevel() < own.maxFeatureLevel()) {
+            warnings.add(
+                    node
+                            + " runs the older release "
+                            + report.version()
+                            + ", so newer features stay off until it is upgraded");
+        }
         if (report.fullDisk() != null) {
-            warnings.add("new messages are refused, because on " + node + " " + report.fullDisk());
+            warnings.add(
+                    member.inSync()
+                            ? "new messages are refused, because on "
+                                    + node
+                                    + " "
+                                    + report.fullDisk()
+                            : node + " cannot catch up while its disk is full");
+        }
+        if (report.health().suspendedLog() != null) {
+            warnings.add(
+                    alarm(
+                            "write-failed",
+                            node
+                                    + " has taken "
+                                    + report.health().suspendedLog()
+                                    + " out of service, because several nodes cannot write it. The"
+                                    + " Raft log keeps its messages and grows. Correct the cause in"
+                                    + " the node's log, or delete the topic"));
+        }
+        if (report.health().slowDisk() != null) {
+            warnings.add(
+                    alarm("slow-disk", node + " has a slow disk: " + report.health().slowDisk()));
         }
         if (report.damage() != null) {
             warnings.add(
-                    node
-                            + " leaves clients to the other nodes, because it has damage in "
-                            + report.damage());
+                    alarm(
+                            "replica-damaged",
+                            node
+                                    + (member.id() == group.leader()
+                                            ? " has damage in "
+                                            : " leaves clients to the other nodes, because it has"
+                                                    + " damage in ")
+                                    + report.damage()));
+        }
+        if (report.health().divergence() != null) {
+            warnings.add(
+                    alarm(
+                            "replica-damaged",
+                            node
+                                    + " had records that differ from the cluster's, so acknowledged"
+                                    + " messages may have been lost: "
+                                    + report.health().divergence()
+                                    + ". It copies all partitions by itself; restart it to clear"
+                                    + " this alarm"));
         }
         if (Math.abs(state.clockSkewMillis()) > MAX_CLOCK_SKEW_MILLIS) {
             warnings.add(
@@ -218,33 +334,8 @@ final class ClusterView {
                                     + " differs from this node's by more than 1 s, and delays and"
                                     + " expiry times shift by the difference at a failover"));
         }
-        new TreeMap<>(own.settings())
-                .forEach(
-                        (name, value) -> {
-                            if (!value.equals(report.settings().getOrDefault(name, value))) {
-                                warnings.add(
-                                        node
-                                                + " differs from this node in "
-                                                + name
-                                                + MUST_BE_EQUAL);
-                            }
-                        });
-    }
-
-    /**
-     * Returns the message for clients if a reachable node has a full disk, and null otherwise. A
-     * follower cannot refuse a committed entry, so the leader refuses clients on its behalf.
-     */
-    static @Nullable String fullDisk(NodeReport own, List<PeerStatus> peers) {
-        if (own.fullDisk() != null) {
-            return "the disk is full. " + DiskGuard.REMEDY;
-        }
-        for (PeerStatus peer : peers) {
-            NodeReport report = peer.report();
-            if (peer.reachable() && report != null && report.fullDisk() != null) {
-                return "the disk of node " + peer.nodeId() + " is full. " + DiskGuard.REMEDY;
-            }
-        }
-        return null;
+        List<String> settings = NodeDifferences.settings(member.id(), report, own);
+        differences.addAll(settings);
+        warnings.addAll(settings);
     }
 }

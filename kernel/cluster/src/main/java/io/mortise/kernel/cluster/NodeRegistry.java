@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class NodeRegistry implements AutoCloseable {
     /** The owner of the definitions. It is not a valid plugin id, so no plugin sees them. */
-    private static final String OWNER = "$nodes";
+    static final String OWNER = "$nodes";
 
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);

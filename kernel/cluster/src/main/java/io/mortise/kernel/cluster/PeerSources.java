@@ -3,36 +3,33 @@
 
 package io.mortise.kernel.cluster;
 
+import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.member.Members;
 import io.mortise.kernel.cluster.member.NodeReport;
 import io.mortise.kernel.cluster.member.PeerStatus;
 import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.replication.ReplicaCopy;
-import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The other nodes as the sources of a copy, reached over the peer link. Thread-safe. */
 final class PeerSources implements ReplicaCopy.Sources {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final Members members;
-    private final Map<Integer, PeerClient> clients = new HashMap<>();
+    private final Map<String, PeerClient> clients = new ConcurrentHashMap<>();
 
-    PeerSources(Members members, List<Peer> peers) {
+    PeerSources(Members members) {
         this.members = members;
-        for (Peer peer : peers) {
-            clients.put(peer.id(), members.link().client(peer.host(), peer.port() + 1, TIMEOUT));
-        }
     }
 
     /** Prefers nodes without damage, and among those the one that has applied the most. */
@@ -40,6 +37,7 @@ final class PeerSources implements ReplicaCopy.Sources {
     public List<Integer> candidates() {
         return members.peers().stream()
                 .filter(it -> it.reachable() && it.report() != null && report(it).copy() == null)
+                .filter(it -> members.known().roster().hasVoter(it.nodeId()))
                 .sorted(
                         Comparator.comparing((PeerStatus it) -> report(it).damage() != null)
                                 .thenComparingLong(it -> -report(it).appliedIndex()))
@@ -54,11 +52,16 @@ final class PeerSources implements ReplicaCopy.Sources {
     @Override
     public byte[] call(int nodeId, byte[] request) {
         // The status requests have verified that this address belongs to the same member.
-        if (members.peers().stream().noneMatch(it -> it.nodeId() == nodeId && it.reachable())) {
+        Member member = members.known().roster().find(nodeId);
+        if (member == null
+                || members.peers().stream()
+                        .noneMatch(it -> it.nodeId() == nodeId && it.reachable())) {
             throw new RefusedException(Reason.BUSY, "it is unreachable");
         }
         try {
-            return Objects.requireNonNull(clients.get(nodeId))
+            return clients.computeIfAbsent(
+                            member.address(),
+                            _ -> members.link().client(member.host(), member.port() + 1, TIMEOUT))
                     .request(FrameKind.COPY, request)
                     .toCompletableFuture()
                     .join();

@@ -4,8 +4,9 @@
  * Assembles a cluster's member from its identity, its peer link, the replication and Ratis.
  *
  * <p>Imports {@code cluster.group}, {@code cluster.member}, {@code cluster.peer}, {@code
- * cluster.ratis}, {@code cluster.replication}, {@code config}, {@code metadata}, {@code partition},
- * {@code partition.core}, {@code runtime}.
+ * cluster.ratis}, {@code cluster.replication}, {@code config}, {@code link}, {@code listener},
+ * {@code metadata}, {@code partition}, {@code partition.core}, {@code plugin}, {@code runtime},
+ * {@code topic}.
  */
 @NullMarked
 package io.mortise.kernel.cluster;

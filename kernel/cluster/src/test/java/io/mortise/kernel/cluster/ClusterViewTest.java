@@ -7,24 +7,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.cluster.ClusterStatus.NodeStatus;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.member.Member;
+import io.mortise.kernel.cluster.member.Membership;
+import io.mortise.kernel.cluster.member.NodeInventory;
 import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.member.NodeRole;
 import io.mortise.kernel.cluster.member.PeerStatus;
-import io.mortise.kernel.config.MetadataConfig.Peer;
+import io.mortise.kernel.cluster.member.ReplicaHealth;
 import io.mortise.spi.admin.Administration.Alarm;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** The status as node 0 sees it while it is active. */
 final class ClusterViewTest {
     private final ClusterView view =
             new ClusterView(
-                    List.of(new Peer(0, "a", 1), new Peer(1, "b", 1), new Peer(2, "c", 1)), 0);
+                    () ->
+                            IntStream.range(0, 3)
+                                    .mapToObj(
+                                            id ->
+                                                    new Member(
+                                                            id,
+                                                            "",
+                                                            "host" + id,
+                                                            1,
+                                                            Membership.VOTER))
+                                    .toList(),
+                    0);
     private PeerStatus third = reachable(2, "equal");
 
     private static NodeReport report(String role, String defaults) {
@@ -32,11 +49,17 @@ final class ClusterViewTest {
     }
 
     private static NodeReport report(String role, String defaults, @Nullable String damage) {
+        return report(role, defaults, damage, Set.of("storage-segment"));
+    }
+
+    private static NodeReport report(
+            String role, String defaults, @Nullable String damage, Set<String> plugins) {
         return new NodeReport(
                 "1.0",
-                role,
+                NodeRole.valueOf(role.toUpperCase(Locale.ROOT)),
                 1,
                 0,
+                null,
                 null,
                 damage,
                 null,
@@ -44,7 +67,11 @@ final class ClusterViewTest {
                 Set.of(),
                 List.of(),
                 Map.of("topics.defaults", defaults),
-                false);
+                false,
+                1,
+                plugins,
+                ReplicaHealth.GOOD,
+                NodeInventory.UNKNOWN);
     }
 
     private static PeerStatus reachable(int id, String defaults) {
@@ -56,6 +83,7 @@ final class ClusterViewTest {
         return view.update(
                 group,
                 -1,
+                1,
                 report("active", "equal"),
                 List.of(reachable(1, "equal"), third),
                 TimeUnit.SECONDS.toNanos(seconds));
@@ -119,6 +147,7 @@ final class ClusterViewTest {
         view.update(
                 GroupStatus.UNKNOWN,
                 -1,
+                1,
                 report("passive", "equal"),
                 List.of(reachable(1, "equal"), third),
                 0);
@@ -143,5 +172,37 @@ final class ClusterViewTest {
                 .containsExactly("unreachable", false);
         assertThat(status.warnings().getFirst())
                 .startsWith("node 2 is unreachable: it does not answer");
+    }
+
+    @Test
+    void anUnknownCommitIndexOfTheLeaderRaisesNoAlarm() {
+        view.update(
+                new GroupStatus(1, 1, 0, Map.of()),
+                -1,
+                1,
+                report("passive", "equal"),
+                List.of(reachable(1, "equal"), third),
+                0);
+
+        assertThat(view.alarms()).isEmpty();
+    }
+
+    @Test
+    void aPluginThatOnlyOneNodeHasIsNamedForTheOthers() {
+        third =
+                new PeerStatus(
+                        2,
+                        true,
+                        report(
+                                "passive",
+                                "equal",
+                                null,
+                                Set.of("storage-segment", "connector-file")),
+                        0,
+                        null);
+
+        assertThat(statusAt(0, 5, 5).warnings())
+                .map(it -> it.substring(0, it.indexOf(',')))
+                .containsExactly("node 0 lacks connector-file", "node 1 lacks connector-file");
     }
 }

@@ -138,6 +138,15 @@ public final class ConnectorCatalog {
         return ConnectorSettings.shown(null, settings);
     }
 
+    /**
+     * Returns the topics to which a processor emits. The list is empty for other connectors, for
+     * invalid settings, and if the plugin is not running.
+     */
+    public List<String> outputs(ConnectorDefinition definition) {
+        ConnectorPlugin plugin = plugins.find(definition.plugin());
+        return plugin == null ? List.of() : checks.outputs(plugin, definition);
+    }
+
     /** Returns true if a definition selects a source; false if its plugin is not running. */
     public boolean isSource(ConnectorDefinition definition) {
         ConnectorPlugin plugin = plugins.find(definition.plugin());

@@ -8,6 +8,7 @@ import io.mortise.kernel.delivery.read.BlockingCursor;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.RecordCursor;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -100,12 +101,10 @@ final class ConnectorJournal implements Journal {
     }
 
     private static @Nullable Void unlessGone(Throwable failed) {
-        Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
-        if (cause instanceof RefusedException refused
-                && refused.refusal().reason() == Reason.UNKNOWN_TOPIC) {
+        if (Stages.isRefusal(failed, Reason.UNKNOWN_TOPIC)) {
             return null;
         }
-        throw new CompletionException(cause);
+        throw new CompletionException(Stages.cause(failed));
     }
 
     private static <T extends @Nullable Object> T await(CompletionStage<T> stage) {

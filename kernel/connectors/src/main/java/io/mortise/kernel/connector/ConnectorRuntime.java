@@ -26,6 +26,8 @@ import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.plugin.PluginContext;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,6 +45,8 @@ import java.util.function.Function;
  * connector's tasks are started and stopped by one operation at a time.
  */
 public final class ConnectorRuntime implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectorRuntime.class);
+
     /** Limits the heap that trial runs use for decoded records. */
     private static final int MAX_TRIALS = 4;
 
@@ -55,6 +59,9 @@ public final class ConnectorRuntime implements AutoCloseable {
     private final RunningConnectors running;
     private final Registration listening;
     private final Registration failed;
+
+    /** False while the broker starts or stops, when it is normal that plugins are not running. */
+    private volatile boolean pluginsExpected;
 
     /**
      * Creates the runtime and subscribes to metadata changes.
@@ -80,8 +87,8 @@ public final class ConnectorRuntime implements AutoCloseable {
                         .kernel()
                         .gauge(
                                 "mortise_connector_failed",
-                                "Connectors that have a failed task",
-                                running::failed);
+                                "Connectors that have a failed task or lack their plugin",
+                                () -> (double) (running.failed() + unassigned().size()));
     }
 
     private void changed(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
@@ -209,6 +216,9 @@ public final class ConnectorRuntime implements AutoCloseable {
         }
         ConnectorPlugin plugin = plugins.find(definition.plugin());
         if (plugin == null) {
+            if (pluginsExpected) {
+                logUnassigned(definition);
+            }
             return null;
         }
         TaskGroup group = group(definition, plugin, anew);
@@ -230,6 +240,7 @@ public final class ConnectorRuntime implements AutoCloseable {
                 plugin.context(),
                 services,
                 identity,
+                metadata::featureLevel,
                 anew);
     }
 
@@ -428,7 +439,7 @@ public final class ConnectorRuntime implements AutoCloseable {
     public Map<String, String> positions(String name) {
         ConnectorDefinition definition = existing(metadata.image(), name);
         ConnectorStatus status = status(name);
-        if (!status.lag().isEmpty()) {
+        if (!status.lag().isEmpty() && !running.estimatesPositions(name)) {
             Map<String, String> positions = new TreeMap<>();
             status.lag()
                     .forEach(
@@ -458,6 +469,52 @@ public final class ConnectorRuntime implements AutoCloseable {
      * @throws RefusedException if the connector is not paused or a position is invalid
      */
     public void moveTo(String name, Map<String, @Nullable String> positions) {
+        whilePaused(
+                name,
+                group -> {
+                    if (group.connector() instanceof SinkConnector sink) {
+                        new IdleSinkPositions(group, sink).write(positions);
+                    } else {
+                        moveSource(group, positions);
+                    }
+                });
+    }
+
+    /**
+     * Moves a paused connector back to the start, and deletes a processor's state. Blocks.
+     *
+     * @throws RefusedException if the connector is not paused
+     */
+    public void reset(String name) {
+        whilePaused(
+                name,
+                group -> {
+                    if (group.connector() instanceof SinkConnector sink) {
+                        new IdleSinkPositions(group, sink).reset();
+                    } else {
+                        Map<String, @Nullable String> all = new HashMap<>();
+                        services.positions()
+                                .read(group.definition().tenant(), name)
+                                .keySet()
+                                .forEach(key -> all.put(key, null));
+                        moveSource(group, all);
+                    }
+                });
+    }
+
+    private void moveSource(TaskGroup group, Map<String, @Nullable String> positions) {
+        ConnectorDefinition source = group.definition();
+        PluginCall.call(
+                group,
+                () -> {
+                    long epoch = group.context(0).epoch();
+                    return TaskGroup.await(
+                            services.positions()
+                                    .write(source.tenant(), source.name(), epoch, positions));
+                });
+    }
+
+    private void whilePaused(String name, Consumer<TaskGroup> change) {
         running.whileIdle(
                 name,
                 () -> {
@@ -470,24 +527,8 @@ public final class ConnectorRuntime implements AutoCloseable {
                                         + " is not paused: pause it, change its positions, then"
                                         + " resume it");
                     }
-                    TaskGroup group =
-                            group(definition, plugins.require(definition.plugin()), () -> {});
-                    if (group.connector() instanceof SinkConnector sink) {
-                        new IdleSinkPositions(group, sink).write(positions);
-                    } else {
-                        PluginCall.call(
-                                group,
-                                () -> {
-                                    long epoch = group.context(0).epoch();
-                                    return TaskGroup.await(
-                                            services.positions()
-                                                    .write(
-                                                            definition.tenant(),
-                                                            name,
-                                                            epoch,
-                                                            positions));
-                                });
-                    }
+                    change.accept(
+                            group(definition, plugins.require(definition.plugin()), () -> {}));
                 });
     }
 
@@ -533,6 +574,32 @@ public final class ConnectorRuntime implements AutoCloseable {
         return plugins.find(definition.plugin()) == null
                 ? ConnectorStatus.idle(State.UNASSIGNED, plugins.absenceOf(definition.plugin()))
                 : ConnectorStatus.idle(State.RETRYING, ""); // Its tasks are about to start.
+    }
+
+    /**
+     * Reports the connectors that lack their plugin, until the registration is closed. Called once
+     * the plugins have started.
+     */
+    public Registration expectPlugins() {
+        pluginsExpected = true;
+        unassigned().forEach(this::logUnassigned);
+        return () -> pluginsExpected = false;
+    }
+
+    /** Returns the connectors that should run but lack their plugin. Never blocks. */
+    public List<ConnectorDefinition> unassigned() {
+        return pluginsExpected
+                ? all().stream()
+                        .filter(it -> !it.paused() && plugins.find(it.plugin()) == null)
+                        .toList()
+                : List.of();
+    }
+
+    private void logUnassigned(ConnectorDefinition definition) {
+        LOG.warn(
+                "Connector {} cannot run: {}",
+                definition.name(),
+                plugins.absenceOf(definition.plugin()));
     }
 
     /** Returns why the topics of sources may differ from their external systems. Never blocks. */

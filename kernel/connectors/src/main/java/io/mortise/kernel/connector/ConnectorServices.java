@@ -14,6 +14,8 @@ import io.mortise.spi.runtime.Scheduler;
  * The broker services that connectors use.
  *
  * @param scheduler the broker's scheduler, which outlives those of the plugins
+ * @param restoredEpoch the highest leader epoch of the backup from which the data directory was
+ *     restored, or -1
  */
 public record ConnectorServices(
         Topics topics,
@@ -22,6 +24,7 @@ public record ConnectorServices(
         Positions positions,
         Transactions transactions,
         BrokerMetrics metrics,
+        int restoredEpoch,
         Formats formats) {
     /** Creates the services with only the built-in formats. Plugins add theirs later. */
     public ConnectorServices(
@@ -30,7 +33,24 @@ public record ConnectorServices(
             Scheduler scheduler,
             Positions positions,
             Transactions transactions,
-            BrokerMetrics metrics) {
-        this(topics, order, scheduler, positions, transactions, metrics, new Formats());
+            BrokerMetrics metrics,
+            int restoredEpoch) {
+        this(
+                topics,
+                order,
+                scheduler,
+                positions,
+                transactions,
+                metrics,
+                restoredEpoch,
+                new Formats());
+    }
+
+    /**
+     * Returns the leader epoch up to which a sink without a stored one may have exported a log. A
+     * restore also removes the notes of sinks, so only the records of the backup can be assumed.
+     */
+    int assumedExportEpoch(int currentEpoch) {
+        return restoredEpoch < 0 ? currentEpoch : Math.min(restoredEpoch, currentEpoch);
     }
 }

@@ -5,6 +5,9 @@ package io.mortise.kernel.connector;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The status of a connector, as shown to operators.
@@ -15,6 +18,7 @@ import java.util.List;
  * @param written the number of records written to or imported from the external system since the
  *     tasks started
  * @param rejected the number of invalid records that were skipped since the tasks started
+ * @param counters the counters of a processor since the tasks started, sorted by name
  * @param lastRejected the most recent rejected records, each with its reason
  */
 public record ConnectorStatus(
@@ -23,12 +27,14 @@ public record ConnectorStatus(
         String lastError,
         long written,
         long rejected,
+        Map<String, Long> counters,
         List<String> lastRejected,
         List<PartitionLag> lag,
         List<TaskStatus> tasks) {
     private static final int REJECTED_SHOWN = 5;
 
     public ConnectorStatus {
+        counters = Collections.unmodifiableMap(new TreeMap<>(counters));
         lastRejected = List.copyOf(lastRejected);
         lag = List.copyOf(lag);
         tasks = List.copyOf(tasks);
@@ -36,7 +42,8 @@ public record ConnectorStatus(
 
     /** Returns the status of a connector that has no tasks. */
     static ConnectorStatus idle(State state, String error) {
-        return new ConnectorStatus(state, 0, error, 0, 0, List.of(), List.of(), List.of());
+        return new ConnectorStatus(
+                state, 0, error, 0, 0, Map.of(), List.of(), List.of(), List.of());
     }
 
     /** Combines the statuses of one or more tasks. */
@@ -52,6 +59,11 @@ public record ConnectorStatus(
                 worst.lastError(),
                 tasks.stream().mapToLong(TaskStatus::written).sum(),
                 tasks.stream().mapToLong(TaskStatus::rejected).sum(),
+                tasks.stream()
+                        .flatMap(task -> task.counters().entrySet().stream())
+                        .collect(
+                                Collectors.toMap(
+                                        Map.Entry::getKey, Map.Entry::getValue, Long::sum)),
                 tasks.stream()
                         .flatMap(task -> task.lastRejected().stream())
                         .limit(REJECTED_SHOWN)
@@ -72,7 +84,7 @@ public record ConnectorStatus(
         /** The connector is defined but paused. */
         PAUSED,
         RUNNING,
-        /** The external system is unavailable, and the task retries after a backoff. */
+        /** The external system is unavailable or does not answer, and the task keeps trying. */
         RETRYING,
         /** An operator must correct the cause and restart the connector. */
         FAILED
@@ -90,9 +102,11 @@ public record ConnectorStatus(
             String lastError,
             long written,
             long rejected,
+            Map<String, Long> counters,
             List<String> lastRejected,
             List<PartitionLag> lag) {
         public TaskStatus {
+            counters = Collections.unmodifiableMap(new TreeMap<>(counters));
             lastRejected = List.copyOf(lastRejected);
             lag = List.copyOf(lag);
         }

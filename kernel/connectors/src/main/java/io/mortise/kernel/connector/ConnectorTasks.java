@@ -76,6 +76,12 @@ final class ConnectorTasks {
         return runners.size();
     }
 
+    /** See {@link SinkRunner#estimatesPositions}. */
+    boolean estimatesPositions() {
+        return runners.stream()
+                .anyMatch(it -> it instanceof SinkRunner sink && sink.estimatesPositions());
+    }
+
     /** See {@link TaskRunner#replay}. The first task replays for all. */
     void replay() {
         runners.getFirst().replay();

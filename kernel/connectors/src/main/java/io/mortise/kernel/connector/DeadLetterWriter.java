@@ -11,6 +11,7 @@ import io.mortise.kernel.metadata.ConnectorDefinition;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.HeaderEncoder;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.AckLevel;
@@ -20,6 +21,7 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.SettingFault;
+import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask.RejectedRecord;
 import io.mortise.spi.record.Header;
@@ -35,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /**
@@ -48,6 +49,7 @@ final class DeadLetterWriter {
     private static final String ORIGIN_TOPIC = PREFIX + "topic";
     private static final String ORIGIN_PARTITION = PREFIX + "partition";
     private static final String ORIGIN_OFFSET = PREFIX + "offset";
+    private static final String ORIGIN_TIMESTAMP = PREFIX + "timestamp";
     private static final String CONNECTOR = PREFIX + "connector.name";
     private static final String TASK = PREFIX + "task.id";
     private static final String STAGE = PREFIX + "stage";
@@ -64,19 +66,24 @@ final class DeadLetterWriter {
     private final int task;
     private final String connectorClass;
 
+    /** See {@link SinkConnector#needsOriginalTimestamps}. */
+    private final boolean keepsTimestamps;
+
     DeadLetterWriter(
             ConnectorDefinition definition,
             String name,
             Topics topics,
             Predicate<String> carried,
             int task,
-            String connectorClass) {
+            String connectorClass,
+            boolean keepsTimestamps) {
         this.definition = definition;
         this.name = name;
         this.topics = topics;
         this.carried = carried;
         this.task = task;
         this.connectorClass = connectorClass;
+        this.keepsTimestamps = keepsTimestamps;
     }
 
     /** Returns the dead-letter writer of a task, or null if the connector has no such topic. */
@@ -90,7 +97,9 @@ final class DeadLetterWriter {
                         group.services().topics(),
                         group.sinkTopics()::selects,
                         task,
-                        group.connector().getClass().getName());
+                        group.connector().getClass().getName(),
+                        group.connector() instanceof SinkConnector sink
+                                && sink.needsOriginalTimestamps());
     }
 
     /** Returns the name of the dead-letter topic, or null if the connector has none. */
@@ -119,16 +128,7 @@ final class DeadLetterWriter {
         if (topic != null) {
             return topic;
         }
-        try {
-            return topics.createAutomatically(definition.tenant(), name)
-                    .toCompletableFuture()
-                    .join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof RefusedException refused) {
-                throw refused;
-            }
-            throw failed;
-        }
+        return Stages.join(topics.createAutomatically(definition.tenant(), name));
     }
 
     /**
@@ -221,6 +221,9 @@ final class DeadLetterWriter {
             headers.add(text(ORIGIN_PARTITION, Integer.toString(record.partition())));
             headers.add(text(ORIGIN_OFFSET, Long.toString(record.offset())));
         }
+        if (keepsTimestamps) {
+            headers.add(text(ORIGIN_TIMESTAMP, Long.toString(record.timestampMillis())));
+        }
         headers.add(text(CONNECTOR, definition.name()));
         headers.add(text(TASK, Integer.toString(task)));
         headers.add(text(STAGE, stage.name()));
@@ -250,6 +253,20 @@ final class DeadLetterWriter {
             }
         }
         return ours && origin != null && carried.test(origin) ? origin : null;
+    }
+
+    /** Returns the timestamp with which a dead letter is replayed. */
+    long replayedTimestamp(List<Header> headers, long storedMillis) {
+        for (Header header : headers) {
+            if (keepsTimestamps && header.name().equals(ORIGIN_TIMESTAMP)) {
+                try {
+                    return Long.parseLong(new String(header.value(), UTF_8));
+                } catch (NumberFormatException writtenByAClient) {
+                    return storedMillis;
+                }
+            }
+        }
+        return storedMillis;
     }
 
     /** The place of a record in its topic. */

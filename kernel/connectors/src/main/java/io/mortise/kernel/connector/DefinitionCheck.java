@@ -12,12 +12,17 @@ import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
+import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SourceConnector;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Validates connector definitions. Thread-safe; methods block. */
@@ -41,7 +46,7 @@ final class DefinitionCheck {
      */
     ValidDefinition requireNew(ConnectorPlugin plugin, ConnectorDefinition definition) {
         ValidDefinition sound = require(plugin, definition);
-        List<SettingFault> faults = conversionFaults(plugin, sound.settings());
+        List<SettingFault> faults = conversionFaults(plugin, sound.connector(), sound.settings());
         if (!faults.isEmpty()) {
             throw refused(definition, faults);
         }
@@ -49,8 +54,14 @@ final class DefinitionCheck {
     }
 
     private List<SettingFault> conversionFaults(
-            ConnectorPlugin plugin, ConnectorSettings.Checked checked) {
-        return Conversion.faults(checked.broker(), formats, plugin.context().random()).stream()
+            ConnectorPlugin plugin, Connector connector, ConnectorSettings.Checked checked) {
+        List<SettingFault> faults =
+                new ArrayList<>(
+                        Conversion.faults(checked.broker(), formats, plugin.context().random()));
+        if (!(connector instanceof SinkConnector)) {
+            faults.addAll(Conversion.sourceFaults(checked.broker()));
+        }
+        return faults.stream()
                 .map(it -> new SettingFault(it.setting(), checked.redaction().apply(it.message())))
                 .toList();
     }
@@ -66,7 +77,9 @@ final class DefinitionCheck {
                 Redaction.NONE,
                 () -> {
                     Connector connector = plugin.connector(definition.settings());
-                    var checked = settings.check(connector, definition.settings());
+                    var checked =
+                            settings.check(
+                                    connector, SinkMigration.settingsFor(connector, definition));
                     List<SettingFault> faults = faults(connector, definition, checked);
                     if (!faults.isEmpty()) {
                         throw refused(definition, faults);
@@ -82,9 +95,11 @@ final class DefinitionCheck {
                 Redaction.NONE,
                 () -> {
                     Connector connector = plugin.connector(definition.settings());
-                    var checked = settings.check(connector, definition.settings());
+                    var checked =
+                            settings.check(
+                                    connector, SinkMigration.settingsFor(connector, definition));
                     List<SettingFault> faults = faults(connector, definition, checked);
-                    return faults.isEmpty() ? conversionFaults(plugin, checked) : faults;
+                    return faults.isEmpty() ? conversionFaults(plugin, connector, checked) : faults;
                 });
     }
 
@@ -109,7 +124,52 @@ final class DefinitionCheck {
                 faults.add(new SettingFault("", noTopic(topic)));
             }
         }
+        if (faults.isEmpty() && connector instanceof ProcessorConnector processor) {
+            if (processor.keepsPositions(checked.connector())) {
+                faults.add(new SettingFault("", "a processor cannot keep its own positions"));
+            }
+            for (String output : processor.outputs(checked.connector())) {
+                String fault = outputFault(output, definition, checked.broker());
+                if (fault != null) {
+                    String message = "the output topic '" + output + "' " + fault;
+                    faults.add(new SettingFault("", checked.redaction().apply(message)));
+                }
+            }
+        }
         return faults;
+    }
+
+    private static @Nullable String outputFault(
+            String topic, ConnectorDefinition definition, Settings broker) {
+        if (!TopicNames.legal(topic)) {
+            return "is not a valid topic name, which has 1 to "
+                    + TopicNames.MAX_LENGTH
+                    + " characters of [a-zA-Z0-9._-]";
+        }
+        if (topic.equals(DeadLetterWriter.topic(definition))) {
+            return "is also the dead-letter topic";
+        }
+        return definition.topics().contains(topic)
+                        || Pattern.matches(SinkTopics.regex(broker), topic)
+                ? "is also an input, so the connector would read its own records"
+                : null;
+    }
+
+    /** Returns the outputs of a processor with valid settings, and otherwise an empty list. */
+    List<String> outputs(ConnectorPlugin plugin, ConnectorDefinition definition) {
+        return PluginCall.call(
+                plugin.context(),
+                Redaction.NONE,
+                () -> {
+                    if (!(plugin.connector(definition.settings())
+                            instanceof ProcessorConnector processor)) {
+                        return List.of();
+                    }
+                    var checked = settings.check(processor, definition.settings());
+                    return checked.faults().isEmpty()
+                            ? processor.outputs(checked.connector())
+                            : List.of();
+                });
     }
 
     /** Returns the error for an invalid topic name, for which a connector would wait forever. */

@@ -5,10 +5,14 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.connector.settings.ConversionSettings;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.Journal;
+import io.mortise.spi.connector.Output;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
@@ -21,6 +25,8 @@ final class HostedTaskContext implements TaskContext {
     private final long epoch;
     private final String brokerId;
     private final Map<String, String> qualifiedTopics = new ConcurrentHashMap<>();
+    private volatile Map<SinkPartition, LogBranches> branches = Map.of();
+    private volatile @Nullable Output output;
 
     /** Creates a context. With an empty {@code brokerId}, names are not qualified. */
     HostedTaskContext(TaskGroup group, int index, long epoch, String brokerId) {
@@ -41,6 +47,27 @@ final class HostedTaskContext implements TaskContext {
         qualifiedTopics.put(topic.name(), topic.name() + "@" + BrokerIdentity.shorten(topic.id()));
     }
 
+    /** Sets the branches of the logs that the task reads from now on. */
+    void branches(Map<SinkPartition, LogBranches> branches) {
+        this.branches = branches;
+    }
+
+    /** Sets the output, before a processor's task is created. */
+    void output(Output output) {
+        this.output = output;
+    }
+
+    @Override
+    public Output output() {
+        Output known = output;
+        return known == null ? TaskContext.super.output() : known;
+    }
+
+    @Override
+    public String logBranch(SinkPartition partition, long offset) {
+        return branches.getOrDefault(partition, LogBranches.NONE).idAt(offset);
+    }
+
     @Override
     public String qualifiedName() {
         return brokerId.isEmpty() ? connector() : connector() + "@" + brokerId;
@@ -59,6 +86,11 @@ final class HostedTaskContext implements TaskContext {
     @Override
     public long epoch() {
         return epoch;
+    }
+
+    @Override
+    public int featureLevel() {
+        return group.featureLevel().number();
     }
 
     @Override

@@ -8,7 +8,9 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkConnector.RecordIdentity;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Reads and changes the positions of a sink that has no running tasks, in the form that operators
@@ -41,6 +44,12 @@ final class IdleSinkPositions {
 
     private boolean keptThere() {
         return connector.keepsPositions(group.settings().connector());
+    }
+
+    private boolean hasExportLimits() {
+        return !keptThere()
+                && group.storesLeaderEpochs()
+                && connector.recordIdentity(group.settings().connector()) == RecordIdentity.OFFSET;
     }
 
     /**
@@ -73,6 +82,17 @@ final class IdleSinkPositions {
      *     changed
      */
     void write(Map<String, @Nullable String> wanted) {
+        write(wanted, false);
+    }
+
+    /** Moves all positions to the start, and deletes a processor's state with the same write. */
+    void reset() {
+        Map<String, @Nullable String> all = new HashMap<>();
+        read().keySet().forEach(partition -> all.put(partition, null));
+        write(all, true);
+    }
+
+    private void write(Map<String, @Nullable String> wanted, boolean reset) {
         Map<SinkPartition, Position> next = new HashMap<>();
         List<String> carried = group.sinkTopics().names();
         wanted.forEach(
@@ -97,11 +117,36 @@ final class IdleSinkPositions {
                 () -> {
                     long epoch = group.context(0).epoch();
                     var positions = new SinkPositions(group);
-                    return TaskGroup.await(
+                    if (keptThere() && group.storesLeaderEpochs()) {
+                        TaskGroup.await(positions.noteEpochs(next));
+                        TaskGroup.await(positions.noteExported(next));
+                    }
+                    TaskGroup.await(
                             keptThere()
                                     ? positions.noteTopics(next)
-                                    : positions.write(epoch, next));
+                                    : store(epoch, positions.texts(next), reset));
+                    if (hasExportLimits()) {
+                        TaskGroup.await(positions.noteEpochs(next));
+                    }
+                    return true;
                 });
+    }
+
+    private CompletionStage<Void> store(long epoch, Map<String, String> positions, boolean reset)
+            throws InterruptedException {
+        List<String> state =
+                group.kept(epoch).keySet().stream().filter(ProcessorState::owns).toList();
+        if (!reset && !state.isEmpty() && connector instanceof ProcessorConnector) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST,
+                    "the connector's state belongs to its current positions. Before you set them, "
+                            + ProcessorState.resetAdvice(definition.name()));
+        }
+        Map<String, @Nullable String> changes = new HashMap<>(positions);
+        state.forEach(key -> changes.put(key, null));
+        return group.services()
+                .positions()
+                .write(definition.tenant(), definition.name(), epoch, changes);
     }
 
     private Partition partition(String name, List<String> carried) {

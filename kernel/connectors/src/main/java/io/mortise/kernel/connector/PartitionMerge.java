@@ -34,6 +34,9 @@ final class PartitionMerge {
     private final List<Input> inputs;
     private final Clock clock;
 
+    /** Null unless records without a stamp wait for the transactions of other partitions. */
+    private final @Nullable TransactionBarrier barrier;
+
     /** Wins ties, because a producer fills one partition before it moves to another. */
     private Input current;
 
@@ -43,7 +46,7 @@ final class PartitionMerge {
     /** The input that determines {@link #limit}. */
     private Input limiting;
 
-    /** The monotonic time since which the next record is beyond {@link #limit}, or null. */
+    /** The monotonic time since which the next record has had to wait, or null. */
     private @Nullable Long blockedNanos;
 
     private boolean overflowed;
@@ -62,7 +65,9 @@ final class PartitionMerge {
         }
     }
 
-    PartitionMerge(List<SinkReader> readers, AppendOrder order, Clock clock) {
+    PartitionMerge(
+            List<SinkReader> readers, AppendOrder order, Clock clock, boolean awaitsTransactions) {
+        this.barrier = awaitsTransactions ? new TransactionBarrier(readers) : null;
         this.inputs = readers.stream().map(reader -> input(reader, order)).toList();
         this.clock = clock;
         this.current = inputs.getFirst();
@@ -84,6 +89,13 @@ final class PartitionMerge {
         if (inputs.size() == 1) {
             return current.reader.take(batch);
         }
+        for (Input input : inputs) {
+            if (barrier != null && barrier.awaits(input.reader)) {
+                limiting = input;
+                noteBlocked();
+                return false;
+            }
+        }
         limit = PartitionOrder.NOTHING_PENDING;
         inputs.forEach(this::lowerLimitIfEmpty);
         if (readAhead()) {
@@ -98,8 +110,14 @@ final class PartitionMerge {
                 return inputs.stream().anyMatch(it -> it.reader.needsRead());
             }
             if (current.reader.peek().stamp() > limit) {
-                blockedNanos = blockedNanos == null ? clock.nanoTime() : blockedNanos;
+                noteBlocked();
                 return false;
+            }
+            if (barrier != null
+                    && !current.reader.peek().isStamped()
+                    && !barrier.covers(current.reader)) {
+                barrier.renew();
+                return true;
             }
             blockedNanos = null;
             batch.addMerged(current.reader.next());
@@ -109,6 +127,10 @@ final class PartitionMerge {
             }
         }
         return true;
+    }
+
+    private void noteBlocked() {
+        blockedNanos = blockedNanos == null ? clock.nanoTime() : blockedNanos;
     }
 
     private void lowerLimitIfEmpty(Input input) {

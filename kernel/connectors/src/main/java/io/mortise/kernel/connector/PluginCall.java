@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.convert.FormatUnavailableException;
 import io.mortise.kernel.connector.settings.Redaction;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -73,7 +74,7 @@ final class PluginCall {
         Reason reason =
                 switch (failed) {
                     case RefusedException refused -> refused.refusal().reason();
-                    case RetriableException away -> Reason.NOT_READY;
+                    case RetriableException _, FormatUnavailableException _ -> Reason.NOT_READY;
                     default -> Reason.INVALID_REQUEST;
                 };
         String message =

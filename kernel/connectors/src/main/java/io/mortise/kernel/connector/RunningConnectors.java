@@ -184,6 +184,13 @@ final class RunningConnectors implements AutoCloseable {
                 });
     }
 
+    /** See {@link SinkRunner#estimatesPositions}. */
+    boolean estimatesPositions(String name) {
+        Slot slot = slots.get(name);
+        ConnectorTasks tasks = slot == null ? null : slot.tasks;
+        return tasks != null && tasks.estimatesPositions();
+    }
+
     /**
      * See {@link TaskRunner#replay}.
      *

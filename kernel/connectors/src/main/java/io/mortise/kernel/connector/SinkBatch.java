@@ -5,6 +5,8 @@ package io.mortise.kernel.connector;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.record.Header;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,14 +21,20 @@ final class SinkBatch {
     private final List<SinkRecord> records = new ArrayList<>();
     private final List<OrderedRecord> merged = new ArrayList<>();
     private final int mostRecords;
+    private final long maxBytes;
     private long bytes;
 
     SinkBatch(int mostRecords) {
+        this(mostRecords, MAX_BYTES);
+    }
+
+    SinkBatch(int mostRecords, long maxBytes) {
         this.mostRecords = mostRecords;
+        this.maxBytes = Math.clamp(maxBytes, 1, MAX_BYTES);
     }
 
     boolean full() {
-        return records.size() >= mostRecords || bytes >= MAX_BYTES;
+        return records.size() >= mostRecords || bytes >= maxBytes;
     }
 
     void add(SinkRecord record) {
@@ -42,13 +50,15 @@ final class SinkBatch {
 
     /** Estimates the memory that a record occupies. */
     static long sizeOf(SinkRecord record) {
-        byte[] key = record.key();
-        byte[] value = record.value();
+        return sizeOf(record.key(), record.value(), record.headers());
+    }
+
+    static long sizeOf(byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
         long size =
                 (long) RECORD_BYTES
                         + (key == null ? 0 : key.length)
                         + (value == null ? 0 : value.length);
-        for (Header header : record.headers()) {
+        for (Header header : headers) {
             size += header.value().length + (long) RECORD_BYTES;
         }
         return size;

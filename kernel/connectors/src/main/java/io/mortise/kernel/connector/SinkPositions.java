@@ -17,11 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * A sink's positions as stored in the broker, for external systems that do not store them. Each
@@ -99,7 +102,12 @@ final class SinkPositions {
         group.services()
                 .positions()
                 .read(definition.tenant(), definition.name())
-                .forEach((partition, text) -> read(partition, text.split(" ", -1), positions));
+                .forEach(
+                        (key, text) -> {
+                            if (!ProcessorState.owns(key)) {
+                                read(key, text.split(" ", -1), positions);
+                            }
+                        });
         return positions;
     }
 
@@ -181,6 +189,16 @@ final class SinkPositions {
                                 + " positions of the old topic. Pause the connector and change its"
                                 + " positions, or remove them in the external system");
             }
+            if (text == null && next > 0 && group.services().restoredEpoch() < 0) {
+                LOG.warn(
+                        "Connector {}: the external system has position {} for {}, which this"
+                            + " broker has no record of exporting. If the broker was restored from"
+                            + " a backup that is older than the connector, set the position to"
+                            + " where the backup ends",
+                        definition.name(),
+                        next,
+                        key);
+            }
             fresh.put(name, new Position(next, partition.leaderEpoch()));
         }
         return fresh.isEmpty() ? CompletableFuture.completedFuture(null) : noteTopics(fresh);
@@ -193,6 +211,134 @@ final class SinkPositions {
     CompletionStage<Void> noteTopics(Map<SinkPartition, Position> positions)
             throws InterruptedException {
         return write(topicNotes(), group.epoch(topicNotes()), positions);
+    }
+
+    /** Records the leader epochs for {@link DivergenceCheck}. They also outlive the connector. */
+    CompletionStage<Void> noteEpochs(Map<SinkPartition, Position> positions)
+            throws InterruptedException {
+        return write(epochNotes(), group.epoch(epochNotes()), positions);
+    }
+
+    /** Returns the epochs of {@link #noteEpochs}, except those of deleted topics. */
+    Map<Partition, Integer> notedEpochs(Collection<Partition> partitions) {
+        return parse(epochNotes(), partitions, fields -> Integer.parseInt(fields[2]));
+    }
+
+    /** Returns the entries of {@link #noteEpochs} with their offsets, for {@link OffsetReuse}. */
+    Map<Partition, Position> notedLimits(Collection<Partition> partitions) {
+        return parse(epochNotes(), partitions, SinkPositions::plainPosition);
+    }
+
+    /** Returns the positions as they were stored, even if the log has lost records before them. */
+    Map<Partition, Position> unadjusted(Collection<Partition> partitions) {
+        return parse(definition.name(), partitions, SinkPositions::plainPosition);
+    }
+
+    private static Position plainPosition(String[] fields) {
+        return new Position(Long.parseLong(fields[0]), Integer.parseInt(fields[2]));
+    }
+
+    /** The branches of a log as of a leader epoch. */
+    record NotedBranches(LogBranches branches, int leaderEpoch) {}
+
+    /** Records the branches of logs. They outlive the connector. */
+    CompletionStage<Void> noteBranches(Map<Partition, NotedBranches> branches)
+            throws InterruptedException {
+        Map<String, String> texts = new HashMap<>();
+        branches.forEach(
+                (partition, noted) ->
+                        texts.put(
+                                key(partition),
+                                noted.branches().text()
+                                        + " "
+                                        + partition.topic().id()
+                                        + " "
+                                        + noted.leaderEpoch()));
+        return group.services()
+                .positions()
+                .write(definition.tenant(), branchNotes(), group.epoch(branchNotes()), texts);
+    }
+
+    Map<Partition, NotedBranches> notedBranches(Collection<Partition> partitions) {
+        return parse(
+                branchNotes(),
+                partitions,
+                fields ->
+                        new NotedBranches(
+                                LogBranches.parse(fields[0]), Integer.parseInt(fields[2])));
+    }
+
+    private <T> Map<Partition, T> parse(
+            String name, Collection<Partition> partitions, Function<String[], T> parser) {
+        Map<String, String> texts = group.services().positions().read(definition.tenant(), name);
+        Map<Partition, T> parsed = new HashMap<>();
+        for (Partition partition : partitions) {
+            String[] fields = fieldsOf(partition, texts);
+            if (fields != null) {
+                parsed.put(partition, parser.apply(fields));
+            }
+        }
+        return parsed;
+    }
+
+    /**
+     * Records how far a sink has exported whose external system stores the positions. The offsets
+     * serve only {@link #lastKnown}: a task never resumes from them.
+     */
+    CompletionStage<Void> noteExported(Map<SinkPartition, Position> positions)
+            throws InterruptedException {
+        return write(exportNotes(), group.epoch(exportNotes()), positions);
+    }
+
+    /**
+     * Returns the next offsets as far as the broker knows them without the external system. Omits a
+     * partition that was exported without {@link #noteExported}, as by release 0.6.0.
+     *
+     * @param keptHere true if the broker stores the positions
+     */
+    Map<Partition, Long> lastKnown(List<Partition> partitions, boolean keptHere) {
+        Positions store = group.services().positions();
+        Map<String, String> texts =
+                store.read(definition.tenant(), keptHere ? definition.name() : exportNotes());
+        Map<String, String> connected = store.read(definition.tenant(), topicNotes());
+        Map<Partition, Long> offsets = new LinkedHashMap<>();
+        for (Partition partition : partitions) {
+            String[] fields = fieldsOf(partition, texts);
+            if (fields != null) {
+                long next = Long.parseLong(fields[0]);
+                long end = partition.endOffsetOf(Integer.parseInt(fields[2])).endOffset();
+                offsets.put(partition, end < 0 ? next : Math.min(next, end));
+            } else if (keptHere || fieldsOf(partition, connected) == null) {
+                offsets.put(partition, partition.logStartOffset());
+            }
+        }
+        return offsets;
+    }
+
+    /** Splits a partition's text. Returns null if there is none, or it is of a deleted topic. */
+    private static String @Nullable [] fieldsOf(Partition partition, Map<String, String> texts) {
+        String text = texts.get(key(partition));
+        if (text == null) {
+            return null;
+        }
+        String[] fields = text.split(" ", -1);
+        return fields[1].equals(partition.topic().id().toString()) ? fields : null;
+    }
+
+    private static String key(Partition partition) {
+        return partition.topic().name() + "-" + partition.index();
+    }
+
+    private String branchNotes() {
+        return definition.name() + "/branches";
+    }
+
+    private String exportNotes() {
+        return definition.name() + "/exported";
+    }
+
+    private String epochNotes() {
+        return definition.name() + "/epochs";
     }
 
     private String topicNotes() {
@@ -215,6 +361,13 @@ final class SinkPositions {
 
     private CompletionStage<Void> write(
             String name, long epoch, Map<SinkPartition, Position> positions) {
+        return group.services()
+                .positions()
+                .write(definition.tenant(), name, epoch, texts(positions));
+    }
+
+    /** Returns positions in their stored form. */
+    Map<String, String> texts(Map<SinkPartition, Position> positions) {
         Map<String, String> texts = new HashMap<>();
         positions.forEach(
                 (partition, position) -> {
@@ -225,7 +378,7 @@ final class SinkPositions {
                                 text(position, topic));
                     }
                 });
-        return group.services().positions().write(definition.tenant(), name, epoch, texts);
+        return texts;
     }
 
     private static String text(Position position, Topic topic) {

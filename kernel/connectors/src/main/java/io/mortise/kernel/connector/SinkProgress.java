@@ -2,9 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
+import io.mortise.spi.broker.Partition;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -13,12 +19,14 @@ import java.util.concurrent.atomic.AtomicReference;
 final class SinkProgress {
     private final RejectedRecords rejected;
     private final TaskCounts counts;
+    private final SinkBacklog backlog;
     private final AtomicReference<@Nullable Replay> replay = new AtomicReference<>();
     private volatile List<SinkReader> readers = List.of();
     private volatile String delay = "";
     private volatile String orderWarning = "";
 
-    SinkProgress(TaskCounts counts, RejectedRecords rejected) {
+    SinkProgress(TaskCounts counts, RejectedRecords rejected, SinkBacklog backlog) {
+        this.backlog = backlog;
         this.counts = counts;
         this.rejected = rejected;
     }
@@ -31,9 +39,13 @@ final class SinkProgress {
         return counts;
     }
 
-    /** Returns the readers of the task's partitions. */
-    List<SinkReader> readers() {
-        return readers;
+    SinkBacklog backlog() {
+        return backlog;
+    }
+
+    /** Returns true if the task has connected, so that its positions are not estimates. */
+    boolean hasConnected() {
+        return !readers.isEmpty();
     }
 
     void reads(List<SinkReader> now) {
@@ -42,11 +54,24 @@ final class SinkProgress {
 
     /** Returns the number of records that the external system does not have yet. */
     long lag() {
-        long lag = 0;
+        return partitionLags().stream().mapToLong(PartitionLag::lag).sum();
+    }
+
+    /** Returns the lag of each partition, including those that the task has not read yet. */
+    List<PartitionLag> partitionLags() {
+        List<PartitionLag> lags = new ArrayList<>();
+        Set<Partition> read = new HashSet<>();
         for (SinkReader reader : readers) {
-            lag += reader.lag();
+            read.add(reader.partition());
+            lags.add(
+                    new PartitionLag(
+                            reader.name().topic(),
+                            reader.name().partition(),
+                            reader.position().offset(),
+                            reader.lag()));
         }
-        return lag;
+        lags.addAll(backlog.lagExcept(read));
+        return lags;
     }
 
     /** Reports what the task is waiting for, or with an empty string that it is not waiting. */

@@ -146,7 +146,7 @@ final class SinkReader {
 
     /** Returns the number of records between the position and the readable end of the log. */
     long lag() {
-        return Math.max(0, log.end() - safe.recordOffset());
+        return Math.max(0, log.end() - Math.max(safe.recordOffset(), partition.logStartOffset()));
     }
 
     /**
@@ -212,7 +212,22 @@ final class SinkReader {
     /** Records that the external system has durably stored all records passed to the task. */
     void allSafe() {
         lastHanded = -1;
-        safeBefore(hasNext() ? before(peek().record().offset()) : log.position());
+        safeBefore(afterHanded());
+    }
+
+    /** Returns the position after all records that were passed to the task. */
+    LogPosition afterHanded() {
+        return hasNext() ? before(peek().record().offset()) : log.position();
+    }
+
+    /** Returns the position that {@link #safeUpTo} would set, for a reader in offset order. */
+    LogPosition afterHanded(long next) {
+        return next > lastHanded ? afterHanded() : LogPosition.at(next);
+    }
+
+    /** Returns true if records wait behind an open transaction. */
+    boolean hasOpenTransaction() {
+        return partition.highWatermark() > partition.lastStableOffset();
     }
 
     /**
@@ -341,7 +356,9 @@ final class SinkReader {
                 partition.topic().name(),
                 partition.index(),
                 records.offset(),
-                records.timestampMillis(),
+                letters == null
+                        ? records.timestampMillis()
+                        : letters.replayedTimestamp(found, records.timestampMillis()),
                 bytes(records.keyIndex(), records.keyLength()),
                 bytes(records.valueIndex(), records.valueLength()),
                 found);

@@ -10,8 +10,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
-import io.mortise.spi.broker.RetentionHold;
-import io.mortise.spi.broker.RetentionHold.Policy;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
@@ -27,14 +26,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Reads the partitions of a connected sink task round robin and forms batches. Records that the
- * external system does not have yet are covered by retention holds. Confined to the task's thread.
+ * Reads the partitions of a connected sink task round robin and forms batches. Reports their
+ * progress to the task's {@link SinkBacklog}. Confined to the task's thread.
  */
 final class SinkReaders implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SinkReaders.class);
@@ -49,21 +46,24 @@ final class SinkReaders implements AutoCloseable {
     private final boolean keptHere;
     private final boolean byOffset;
     private final boolean merged;
+
+    /** A processor merges all its inputs, because a later merge cannot reorder its output. */
+    private final boolean processor;
+
     private final SinkSelection selection;
     private final int mostRecords;
     private final long lingerNanos;
     private final List<SinkReader> readers = new ArrayList<>();
-
-    /** The retention holds, in the order of {@link #readers}. */
-    private final List<RetentionHold> holds = new ArrayList<>();
-
+    private final SinkBacklog backlog;
     private final List<Registration> registrations = new ArrayList<>();
 
-    /** One for each topic if partitions are merged, otherwise one for each partition. */
+    /** The groups of readers; see {@link #turnOf}. */
     private final List<PartitionMerge> turns = new ArrayList<>();
 
     /** The index in {@link #turns} that is read next. */
     private int next;
+
+    private boolean caughtUp;
 
     /**
      * Creates an empty set of readers.
@@ -72,13 +72,20 @@ final class SinkReaders implements AutoCloseable {
      * @param keptHere true if the broker stores the positions
      * @param byOffset true if records must be delivered in offset order
      */
-    SinkReaders(TaskGroup group, TaskThread thread, boolean keptHere, boolean byOffset) {
+    SinkReaders(
+            TaskGroup group,
+            TaskThread thread,
+            SinkBacklog backlog,
+            boolean keptHere,
+            boolean byOffset) {
+        this.backlog = backlog;
         this.group = group;
         this.thread = thread;
         this.keptHere = keptHere;
         this.byOffset = byOffset;
         var connector = (SinkConnector) group.connector();
-        this.merged = connector.replacesRows(group.settings().connector());
+        this.processor = connector instanceof ProcessorConnector;
+        this.merged = processor || connector.replacesRows(group.settings().connector());
         this.selection = new SinkSelection(group);
         Settings broker = group.settings().broker();
         this.mostRecords = (int) broker.integer(ConnectorSettings.BATCH_RECORDS);
@@ -117,20 +124,28 @@ final class SinkReaders implements AutoCloseable {
                             of,
                             selection,
                             fetchBytes);
-            together.computeIfAbsent(
-                            merged ? reader.name().topic() : reader.name(), _ -> new ArrayList<>())
-                    .add(reader);
+            together.computeIfAbsent(turnOf(reader), _ -> new ArrayList<>()).add(reader);
             added.add(reader);
             readers.add(reader);
-            holds.add(partition.hold(reader.neededFrom(), Policy.DROP_OLDEST, this::overtaken));
+            backlog.track(partition, reader.neededFrom());
             registrations.add(
                     partition.onAdvance(
                             Visibility.COMMITTED, Runnable::run, moved -> thread.wake()));
         }
         for (List<SinkReader> inputs : together.values()) {
-            turns.add(new PartitionMerge(inputs, group.services().order(), group.plugin().clock()));
+            turns.add(
+                    new PartitionMerge(
+                            inputs, group.services().order(), group.plugin().clock(), processor));
         }
         return added;
+    }
+
+    /** Returns a key that is equal for the readers that are merged. */
+    private Object turnOf(SinkReader reader) {
+        if (processor) {
+            return group;
+        }
+        return merged ? reader.name().topic() : reader.name();
     }
 
     private LogPosition position(Partition partition, Map<SinkPartition, LogPosition> positions) {
@@ -158,28 +173,12 @@ final class SinkReaders implements AutoCloseable {
                     wanted - 1);
             return LogPosition.at(end);
         }
-        if (wanted < first) {
-            LOG.warn(
-                    "Connector {}: {} begins at offset {}, so records {} to {} were deleted by"
-                            + " retention and will not be exported",
-                    group.definition().name(),
-                    partition.logId(),
-                    first,
-                    wanted,
-                    first - 1);
+        if (positions.containsKey(name)) {
+            backlog.reportGap(partition, wanted, first);
+        } else {
+            backlog.reportDeleted(partition, first);
         }
         return wanted < first ? LogPosition.at(first) : position;
-    }
-
-    private CompletionStage<Void> overtaken(Partition partition, long from, long to) {
-        LOG.warn(
-                "Connector {}: records {} to {} of {} were deleted by retention before they were"
-                        + " exported",
-                group.definition().name(),
-                from,
-                to - 1,
-                partition.logId());
-        return CompletableFuture.completedFuture(null);
     }
 
     /** Selects the partition that is read first; any number is valid. */
@@ -193,8 +192,8 @@ final class SinkReaders implements AutoCloseable {
     }
 
     /** Reads a batch. If it is neither empty nor full, waits up to the linger time for more. */
-    SinkBatch gather() throws RetriableException, IOException {
-        SinkBatch batch = new SinkBatch(mostRecords);
+    SinkBatch gather(long maxBytes) throws RetriableException, IOException {
+        SinkBatch batch = new SinkBatch(mostRecords, maxBytes);
         fill(batch);
         if (lingerNanos > 0 && !batch.records().isEmpty()) {
             long begun = group.plugin().clock().nanoTime();
@@ -211,6 +210,8 @@ final class SinkReaders implements AutoCloseable {
     /** Fills a batch from the partitions round robin, one read at a time. */
     private void fill(SinkBatch batch) throws RetriableException, IOException {
         thread.drainWakes();
+        // A transaction that ends during the reads may leave records that they have missed.
+        boolean unblocked = readers.stream().noneMatch(SinkReader::hasOpenTransaction);
         int atEnd = 0;
         while (!batch.full() && atEnd < turns.size()) {
             atEnd = turns.get(next).take(batch) ? 0 : atEnd + 1;
@@ -218,6 +219,31 @@ final class SinkReaders implements AutoCloseable {
                 next = (next + 1) % turns.size();
             }
         }
+        caughtUp = unblocked && !batch.full() && readers.stream().noneMatch(SinkReader::hasNext);
+    }
+
+    /**
+     * Returns true if the last batch ended with the last record that was stored when it was read.
+     */
+    boolean caughtUp() {
+        return caughtUp;
+    }
+
+    /** Returns what {@link #settle} would return, but changes nothing. Only for offset order. */
+    Map<SinkPartition, Position> positionsAfter(@Nullable Map<SinkPartition, Long> safe) {
+        Map<SinkPartition, Position> moved = new HashMap<>();
+        for (SinkReader reader : readers) {
+            LogPosition next = reader.position();
+            if (safe == null || reader.settled()) {
+                next = reader.afterHanded();
+            } else if (safe.containsKey(reader.name())) {
+                next = reader.afterHanded(safe.get(reader.name()));
+            }
+            if (next.compareTo(reader.position()) > 0) {
+                moved.put(reader.name(), new Position(next, reader.leaderEpoch(), false));
+            }
+        }
+        return moved;
     }
 
     /** Returns the first non-empty message of a merge, or else an empty string. */
@@ -234,8 +260,7 @@ final class SinkReaders implements AutoCloseable {
      */
     Map<SinkPartition, Position> settle(@Nullable Map<SinkPartition, Long> safe) {
         Map<SinkPartition, Position> moved = new HashMap<>();
-        for (int i = 0; i < readers.size(); i++) {
-            SinkReader reader = readers.get(i);
+        for (SinkReader reader : readers) {
             LogPosition before = reader.position();
             if (safe == null || reader.settled()) {
                 reader.allSafe();
@@ -246,7 +271,7 @@ final class SinkReaders implements AutoCloseable {
                 moved.put(
                         reader.name(),
                         new Position(reader.position(), reader.leaderEpoch(), !byOffset));
-                holds.get(i).moveTo(reader.neededFrom());
+                backlog.advance(reader.partition(), reader.neededFrom());
             }
         }
         return moved;
@@ -260,6 +285,5 @@ final class SinkReaders implements AutoCloseable {
     @Override
     public void close() {
         registrations.forEach(Registration::close);
-        holds.forEach(Registration::close);
     }
 }

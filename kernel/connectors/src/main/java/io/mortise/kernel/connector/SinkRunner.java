@@ -2,17 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
-import io.mortise.kernel.connector.ConnectorStatus.PartitionLag;
 import io.mortise.kernel.connector.ConnectorStatus.TaskStatus;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.SinkConnector;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /** Runs one task of a sink. */
 final class SinkRunner implements TaskRunner {
@@ -30,7 +25,11 @@ final class SinkRunner implements TaskRunner {
         this.thread = group.thread(index);
         this.letters = DeadLetterWriter.of(group, index);
         TaskCounts counts = group.counts(index);
-        this.progress = new SinkProgress(counts, new RejectedRecords(letters, group, counts));
+        this.progress =
+                new SinkProgress(
+                        counts,
+                        new RejectedRecords(letters, group, counts),
+                        new SinkBacklog(group.definition().name(), counts));
         group.showLag(index, progress::lag);
     }
 
@@ -63,25 +62,22 @@ final class SinkRunner implements TaskRunner {
 
     @Override
     public TaskStatus status() {
-        List<PartitionLag> lag = new ArrayList<>();
-        for (SinkReader reader : progress.readers()) {
-            Partition partition = reader.partition();
-            lag.add(
-                    new PartitionLag(
-                            partition.topic().name(),
-                            partition.index(),
-                            reader.position().offset(),
-                            reader.lag()));
-        }
+        ConnectorStatus.State state = thread.state(); // First, so that FAILED has its error.
         String error = thread.lastError();
         return new TaskStatus(
                 index,
-                thread.state(),
+                state,
                 thread.attempts(),
                 error.isEmpty() ? progress.notice() : error,
                 progress.counts().written(),
                 progress.counts().rejected(),
+                progress.counts().counters(),
                 progress.rejected().newest(),
-                lag);
+                progress.partitionLags());
+    }
+
+    /** Returns true if the status has positions that only the broker's notes support. */
+    boolean estimatesPositions() {
+        return !progress.hasConnected() && !progress.partitionLags().isEmpty();
     }
 }

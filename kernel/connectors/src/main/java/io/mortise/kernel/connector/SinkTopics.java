@@ -37,7 +37,8 @@ final class SinkTopics {
         this.pattern = regex.isEmpty() ? null : Pattern.compile(regex);
     }
 
-    private static String regex(Settings broker) {
+    /** Returns {@code topics.regex}, which is empty if it is not set. */
+    static String regex(Settings broker) {
         return broker.all().getOrDefault(ConnectorSettings.TOPICS_REGEX, "").strip();
     }
 

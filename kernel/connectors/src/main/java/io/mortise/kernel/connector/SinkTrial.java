@@ -9,9 +9,12 @@ import io.mortise.kernel.connector.convert.RecordConversionException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkRecord;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** One trial run: shows what a sink would write, without starting a task. Blocks. */
+/** One trial run: shows what a sink would write, or what a processor would emit. Blocks. */
 public final class SinkTrial {
     /** The largest number of stored records in a trial run. */
     public static final int MAX_RECORDS = 100;
@@ -111,24 +114,34 @@ public final class SinkTrial {
                 withheld.put(i, RecordPreview.rejected(String.valueOf(e.getMessage())));
             }
         }
-        List<RecordPreview> previews = sink.preview(context, converted);
-        if (previews == null) {
-            notes.add(
-                    "This sink has no preview of its own. These are the values that it would"
-                            + " receive; it may still change or reject them.");
-            previews = converted.stream().map(SinkTrial::received).toList();
-        }
-        Iterator<RecordPreview> next = previews.iterator();
+        Iterator<List<RecordPreview>> next = previews(converted).iterator();
         List<Entry> entries = new ArrayList<>();
         for (int i = 0; i < records.size(); i++) {
             RecordPreview preview = withheld.get(i);
-            entries.add(entry(records.get(i), preview == null ? next.next() : preview));
+            for (RecordPreview each : preview == null ? next.next() : List.of(preview)) {
+                entries.add(entry(records.get(i), each));
+            }
         }
         return new Result(notes, entries);
     }
 
-    private static RecordPreview received(SinkRecord record) {
-        byte[] value = record.value();
+    /** Returns the previews of each record. Only a processor has several for one record. */
+    private List<List<RecordPreview>> previews(List<SinkRecord> records) throws Exception {
+        List<RecordPreview> own = sink.preview(context, records);
+        if (own != null) {
+            return own.stream().map(List::of).toList();
+        }
+        if (sink instanceof ProcessorConnector processor) {
+            return new ProcessorTrial(group, processor, context).run(records);
+        }
+        notes.add(
+                "This sink has no preview of its own. These are the values that it would"
+                        + " receive; it may still change or reject them.");
+        return records.stream().map(it -> List.of(received(it.value()))).toList();
+    }
+
+    /** Shows a value as text, or else in base64. */
+    static RecordPreview received(byte @Nullable [] value) {
         if (value == null) {
             return new RecordPreview("receive", "", "", "a tombstone");
         }

@@ -2,8 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.connector;
 
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
+
+import io.mortise.kernel.connector.DivergenceCheck.Divergence;
+import io.mortise.kernel.connector.ProcessorOutput.Input;
 import io.mortise.kernel.connector.SinkPositions.Position;
 import io.mortise.kernel.connector.convert.Conversion;
+import io.mortise.kernel.connector.convert.FormatUnavailableException;
 import io.mortise.kernel.connector.convert.SinkConversion;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.delivery.message.LogPosition;
@@ -12,10 +18,12 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.connector.PartialWriteException;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.RejectedRecordException;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkConnector.RecordIdentity;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
@@ -27,16 +35,21 @@ import org.slf4j.LoggerFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The main loop of a sink task: reads committed records, passes them to the plugin in batches, and
  * advances the positions past the durable ones. The broker stores the positions unless the external
- * system does.
+ * system does. A processor's positions are committed with its output ({@link ProcessorCommit}).
  */
 final class SinkWork implements TaskThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(SinkWork.class);
     private static final long LOOK_AGAIN_MILLIS = 1_000;
+
+    /** How often an idle processor with state is flushed, so that it can act on time. */
+    private static final long IDLE_FLUSH_MILLIS = 200;
 
     private final TaskGroup group;
     private final ConnectorDefinition definition;
@@ -52,15 +65,28 @@ final class SinkWork implements TaskThread.Work {
     /** The positions in the broker, or null if the external system stores them. */
     private final @Nullable SinkPositions kept;
 
+    /** Replaces {@link #keeper} for a processor, and is null for other sinks. */
+    private final @Nullable ProcessorCommit processor;
+
     private final @Nullable PositionWriter keeper;
+    private final SinkBacklog backlog;
+    private final ExportNotes notes;
 
     private final boolean byOffset;
     private final boolean replacesRows;
+    private final boolean acceptsReusedOffsets;
+    private final RecordIdentity identity;
 
     /** True if the records of one row can have different keys. */
     private final boolean rowsFromValues;
 
     private SinkReaders readers;
+
+    /** Null if the external system knows no offsets, or the task has not been started yet. */
+    private @Nullable DivergenceCheck divergence;
+
+    /** Null unless the task was started with {@link RecordIdentity#OFFSET}. */
+    private @Nullable OffsetReuse exportLimits;
 
     /**
      * The records of the current or failed call. After a failure, only the positions show which of
@@ -86,8 +112,12 @@ final class SinkWork implements TaskThread.Work {
         this.thread = thread;
         this.letters = letters;
         this.progress = progress;
+        this.backlog = progress.backlog();
+        this.notes = new ExportNotes(group, backlog);
         this.accounting = new SinkAccounting(progress);
         this.replacesRows = connector.replacesRows(context.settings());
+        this.acceptsReusedOffsets = connector.acceptsReusedOffsets(context.settings());
+        this.identity = connector.recordIdentity(context.settings());
         Conversion steps = group.conversion();
         this.rowsFromValues =
                 connector.needsWholeTopics(context.settings())
@@ -96,10 +126,19 @@ final class SinkWork implements TaskThread.Work {
                 new SinkAssignment(
                         group.sinkTopics(), context.index(), context.count(), rowsFromValues);
         this.kept = connector.keepsPositions(context.settings()) ? null : new SinkPositions(group);
+        this.processor =
+                connector instanceof ProcessorConnector emitting
+                        ? new ProcessorCommit(group, emitting, context.epoch(), progress.counts())
+                        : null;
+        if (processor != null) {
+            context.output(processor.output());
+        }
         this.keeper =
-                kept == null ? null : new PositionWriter(kept, definition.name(), context.epoch());
-        this.byOffset = kept == null || connector.needsOffsetOrder(context.settings());
-        this.readers = new SinkReaders(group, thread, kept != null, byOffset);
+                kept == null || processor != null
+                        ? null
+                        : new PositionWriter(kept, definition.name(), context.epoch());
+        this.byOffset = keeper == null || connector.needsOffsetOrder(context.settings());
+        this.readers = new SinkReaders(group, thread, backlog, kept != null, byOffset);
         Settings broker = group.settings().broker();
         this.conversion =
                 new SinkConversion(steps, broker.text(ConnectorSettings.TOLERANCE).equals("all"));
@@ -115,7 +154,8 @@ final class SinkWork implements TaskThread.Work {
             }
             thread.lacks(found.lacking());
             if (!found.opening() && found.lacking().isEmpty()) {
-                thread.running(); // There are more tasks than partitions.
+                thread.succeeded(); // There are more tasks than partitions.
+                thread.running();
             } else {
                 thread.waiting();
             }
@@ -123,10 +163,13 @@ final class SinkWork implements TaskThread.Work {
             found = share.look();
         }
         thread.lacks(found.lacking());
+        trackBacklog(found.partitions());
         try {
             carry(found.partitions());
         } catch (RetriableException e) {
             throw e;
+        } catch (FormatUnavailableException e) {
+            throw e.retriable();
         } catch (Exception e) {
             if (kept == null && !inDoubt.isEmpty() && !thread.stopping()) {
                 lookHowFar(found.partitions());
@@ -134,6 +177,24 @@ final class SinkWork implements TaskThread.Work {
             throw e;
         } finally {
             finishPositions();
+            noteProgress(true);
+        }
+    }
+
+    /** Makes lag and losses visible before the task connects, which may take any time. */
+    private void trackBacklog(List<Partition> partitions) {
+        new SinkPositions(group)
+                .lastKnown(backlog.retain(partitions), kept != null)
+                .forEach(backlog::track);
+    }
+
+    private void noteProgress(boolean now) throws Exception {
+        if (kept == null && (now || notes.isDue())) {
+            thread.call(
+                    () -> {
+                        notes.store();
+                        return true;
+                    });
         }
     }
 
@@ -150,18 +211,22 @@ final class SinkWork implements TaskThread.Work {
 
     @Override
     public void close() {
+        backlog.close();
+        if (processor != null) {
+            processor.close();
+        }
         task.close();
     }
 
     private void carry(List<Partition> partitions) throws Exception {
-        Map<SinkPartition, LogPosition> positions = begin(partitions);
+        boolean storedEpochs = group.storesLeaderEpochs();
         Replay replay = progress.replay();
-        try (SinkReaders opened = new SinkReaders(group, thread, kept != null, byOffset)) {
+        List<Partition> replayed = replay == null ? List.of() : replay.partitions();
+        Map<SinkPartition, LogPosition> positions = begin(partitions, replayed);
+        try (SinkReaders opened = new SinkReaders(group, thread, backlog, kept != null, byOffset)) {
             readers = opened;
             List<SinkReader> dead =
-                    replay == null
-                            ? List.of()
-                            : opened.add(replay.partitions(), positions, letters);
+                    replay == null ? List.of() : opened.add(replayed, positions, letters);
             opened.add(partitions, positions, null);
             opened.startAt(partialWrites);
             accounting.discardBuffered();
@@ -169,16 +234,20 @@ final class SinkWork implements TaskThread.Work {
             context.reads(opened.all());
             thread.running();
             var orderCheck = new RowOrderCheck(this::rowKey, rowsFromValues);
-            while (!thread.stopping() && progress.replay() == replay && isAll(partitions)) {
+            while (!thread.stopping()
+                    && progress.replay() == replay
+                    && isAll(partitions)
+                    && (divergence == null || storedEpochs == group.storesLeaderEpochs())) {
                 boolean moved = step(replay != null, orderCheck);
+                noteProgress(false);
                 if (replay != null && replay.over(dead)) {
                     progress.replayed(replay);
                 } else if (!moved) {
                     finishPositions();
-                    thread.await(LOOK_AGAIN_MILLIS);
+                    thread.await(group.hasState() ? IDLE_FLUSH_MILLIS : LOOK_AGAIN_MILLIS);
                 }
             }
-            settle(thread.call(task::finish));
+            settle(flush(task::finish, Input.MORE, null));
             if (kept == null && replacesRows && !dead.isEmpty()) {
                 storePositions(dead);
             }
@@ -218,7 +287,10 @@ final class SinkWork implements TaskThread.Work {
         // SupersededLetters checks the dead letters.
         List<OrderedRecord> originals =
                 merged.stream()
-                        .filter(it -> it.record().origin().equals(it.record().topic()))
+                        .filter(
+                                it ->
+                                        replacesRows
+                                                && it.record().origin().equals(it.record().topic()))
                         .toList();
         String overflow = readers.firstMessage(PartitionMerge::overflowWarning);
         String warning = overflow.isEmpty() ? thread.call(() -> check.check(originals)) : overflow;
@@ -229,24 +301,105 @@ final class SinkWork implements TaskThread.Work {
     }
 
     /** Starts the plugin's task and returns the positions to resume from. */
-    private Map<SinkPartition, LogPosition> begin(List<Partition> partitions) throws Exception {
+    private Map<SinkPartition, LogPosition> begin(
+            List<Partition> partitions, List<Partition> replayed) throws Exception {
         List<SinkPartition> names =
                 partitions.stream()
                         .map(it -> new SinkPartition(it.topic().name(), it.index()))
                         .toList();
-        Map<SinkPartition, Long> theirs = thread.call(() -> task.start(names));
-        if (kept == null) {
+        if (processor != null) {
             thread.call(
-                    () ->
-                            TaskGroup.await(
-                                    new SinkPositions(group)
-                                            .requireSameTopics(partitions, theirs)));
+                    () -> {
+                        processor.recover();
+                        return true;
+                    });
+        }
+        Map<SinkPartition, Long> theirs =
+                thread.call(
+                        () ->
+                                kept == null
+                                        ? startChecked(names, partitions, replayed)
+                                        : startGuarded(names, partitions, replayed));
+        if (processor != null && !theirs.isEmpty()) {
+            throw new IllegalStateException("a processor's start must return no positions");
         }
         Map<SinkPartition, LogPosition> positions =
                 new HashMap<>(kept == null ? Map.of() : kept.resume(partitions, byOffset));
         theirs.forEach((partition, next) -> positions.put(partition, LogPosition.at(next)));
         count(SinkPositions.offsets(positions));
         return positions;
+    }
+
+    /** Starts a task whose positions are in the broker, and guards it against reused offsets. */
+    private Map<SinkPartition, Long> startGuarded(
+            List<SinkPartition> names, List<Partition> partitions, List<Partition> replayed)
+            throws Exception {
+        switch (identity) {
+            case OTHER -> {}
+            case OFFSET -> {
+                // Dead letters are not checked, because an operator cannot set their positions.
+                divergence = new DivergenceCheck(group, partitions);
+                exportLimits = new OffsetReuse(group, divergence.epochs());
+                exportLimits.requireNoLoss();
+            }
+            case OFFSET_AND_BRANCH -> {
+                divergence =
+                        new DivergenceCheck(
+                                group,
+                                Stream.concat(partitions.stream(), replayed.stream()).toList());
+                context.branches(new OffsetReuse(group, divergence.epochs()).branches());
+            }
+        }
+        return task.start(names);
+    }
+
+    /**
+     * Starts a task whose external system stores the positions, and checks them against the logs.
+     */
+    private Map<SinkPartition, Long> startChecked(
+            List<SinkPartition> names, List<Partition> partitions, List<Partition> replayed)
+            throws Exception {
+        var check =
+                new DivergenceCheck(
+                        group, Stream.concat(partitions.stream(), replayed.stream()).toList());
+        check.storeMissingEpochs();
+        Map<SinkPartition, Long> theirs = task.start(names);
+        TaskGroup.await(new SinkPositions(group).requireSameTopics(partitions, theirs));
+        List<Divergence> diverged = check.find(theirs);
+        if (!diverged.isEmpty()) {
+            rewind(diverged);
+            task.stop();
+            theirs = task.start(names);
+        }
+        check.storeCurrentEpochs();
+        divergence = check;
+        return theirs;
+    }
+
+    /**
+     * Moves the external system's positions back to where the logs diverge.
+     *
+     * @throws RefusedException if the new records could replace those that were exported
+     */
+    private void rewind(List<Divergence> diverged) throws Exception {
+        String lost = diverged.stream().map(Divergence::describe).collect(joining(", "));
+        if (!acceptsReusedOffsets) {
+            throw new RefusedException(
+                    Reason.OFFSET_OUT_OF_RANGE,
+                    lost
+                            + ", for example by a restore or a power cut. New records reuse these"
+                            + " offsets, and could replace the exported ones. Save those, pause the"
+                            + " connector, run 'mortise connector positions "
+                            + definition.name()
+                            + " "
+                            + diverged.stream().map(Divergence::option).collect(joining(" "))
+                            + "' or change the positions in the external system, and resume it");
+        }
+        LOG.warn(
+                "Connector {}: {}; the new records at these offsets will be exported too",
+                definition.name(),
+                lost);
+        task.moveTo(diverged.stream().collect(toMap(Divergence::partition, Divergence::offset)));
     }
 
     /** Returns true if the task's partitions are unchanged. Checks at most once per second. */
@@ -261,7 +414,10 @@ final class SinkWork implements TaskThread.Work {
 
     /** Writes and flushes up to one batch. Returns false if there was no progress. */
     private boolean step(boolean replaying, RowOrderCheck orderCheck) throws Exception {
-        SinkBatch batch = readers.gather();
+        SinkBatch batch = readers.gather(task.maxBatchBytes());
+        if (divergence != null) {
+            divergence.requireSameEpochs();
+        }
         progress.delay(readers.firstMessage(PartitionMerge::delay));
         checkOrder(orderCheck, batch.merged());
         List<SinkRecord> records = batch.records();
@@ -271,7 +427,8 @@ final class SinkWork implements TaskThread.Work {
                 put(inDoubt);
             }
         }
-        Map<SinkPartition, Long> safe = thread.call(task::flush);
+        Map<SinkPartition, Long> safe =
+                flush(task::flush, readers.caughtUp() ? Input.CAUGHT_UP : Input.MORE, null);
         if (safe == null) {
             accounting.stored(inDoubt);
         } else {
@@ -285,10 +442,36 @@ final class SinkWork implements TaskThread.Work {
         return moved || !records.isEmpty();
     }
 
+    /**
+     * Calls the task's {@code flush} or {@code finish} and returns the result. For a processor,
+     * also commits its output.
+     *
+     * @param processed the next offsets if a processor has handled only a part of its batch
+     */
+    private @Nullable Map<SinkPartition, Long> flush(
+            Callable<@Nullable Map<SinkPartition, Long>> flush,
+            Input following,
+            @Nullable Map<SinkPartition, Long> processed)
+            throws Exception {
+        if (processor == null) {
+            return thread.call(flush);
+        }
+        thread.call(
+                () -> {
+                    processor.output().flush(flush, following);
+                    processor.commit(readers.positionsAfter(processed));
+                    return true;
+                });
+        return null;
+    }
+
     private void put(List<SinkRecord> records) throws Exception {
         try {
             thread.call(
                     () -> {
+                        if (exportLimits != null) {
+                            exportLimits.beforeExport(records);
+                        }
                         conversion.put(task, records, accounting);
                         return true;
                     });
@@ -323,6 +506,9 @@ final class SinkWork implements TaskThread.Work {
         for (int i = 0; i < records.size(); i++) {
             SinkRecord each = records.get(i);
             if (each.offset() == record.offset() && partition(each).equals(partition(record))) {
+                if (processor != null) {
+                    flush(task::flush, Input.MORE, positions);
+                }
                 accounting.stored(records.subList(0, i));
                 return settle(positions);
             }
@@ -367,7 +553,7 @@ final class SinkWork implements TaskThread.Work {
     private void lookHowFar(List<Partition> partitions) {
         try {
             task.stop();
-            readers.settle(SinkPositions.offsets(begin(partitions)));
+            readers.settle(SinkPositions.offsets(begin(partitions, List.of())));
         } catch (Exception e) {
             LOG.debug(
                     "Connector {}: cannot determine how many records the failed task wrote",

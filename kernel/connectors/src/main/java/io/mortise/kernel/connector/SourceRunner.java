@@ -60,6 +60,7 @@ final class SourceRunner implements TaskRunner {
                 errorOrWarnings(),
                 counts.written(),
                 counts.rejected(),
+                counts.counters(),
                 rejected.newest(),
                 List.of());
     }

@@ -137,7 +137,8 @@ final class SourceTopics {
         return Murmur2.partition(key, 0, key.length, topic.partitionCount());
     }
 
-    private Topic topic(String name) throws UnroutableRecordException, InterruptedException {
+    /** Returns a topic that may be written to, and creates it if it is missing. */
+    Topic topic(String name) throws UnroutableRecordException, InterruptedException {
         if (!allowed.isEmpty() && allowed.stream().noneMatch(it -> matches(it, name))) {
             throw new UnroutableRecordException(
                     "the connector may write to " + String.join(", ", allowed) + " only");

@@ -90,7 +90,7 @@ final class SourceWork implements TaskThread.Work {
         thread.running();
         while (!thread.stopping()) {
             long before = context.plugin().clock().nanoTime();
-            List<SourceRecord> records = thread.call(task::poll);
+            List<SourceRecord> records = thread.poll(task::poll);
             thread.warn(thread.call(task::warnings));
             rejectSkipped();
             if (!records.isEmpty()) {

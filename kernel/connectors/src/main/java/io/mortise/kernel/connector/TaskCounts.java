@@ -5,7 +5,13 @@ package io.mortise.kernel.connector;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Counts a task's records for its status and for the broker's metrics. Thread-safe. */
 final class TaskCounts {
@@ -13,6 +19,12 @@ final class TaskCounts {
     private final AtomicLong rejected = new AtomicLong();
     private final Counter allCarried;
     private final Counter allRejected;
+    private final Counter overtaken;
+    private final Metrics metrics;
+    private final List<String> labels;
+    private final Map<String, ProcessorCounter> counters = new ConcurrentHashMap<>();
+
+    private record ProcessorCounter(AtomicLong value, Counter metric) {}
 
     /**
      * Registers the counters of a task.
@@ -20,6 +32,8 @@ final class TaskCounts {
      * @param labels the task's metric labels as alternating names and values
      */
     TaskCounts(Metrics metrics, String... labels) {
+        this.metrics = metrics;
+        this.labels = List.of(labels);
         allCarried =
                 metrics.counter(
                         "mortise_connector_records_total",
@@ -30,6 +44,44 @@ final class TaskCounts {
                         "mortise_connector_rejected_records_total",
                         "Records that were rejected and skipped",
                         labels);
+        overtaken =
+                metrics.counter(
+                        "mortise_connector_overtaken_offsets_total",
+                        "Offsets that were deleted before a sink had exported them",
+                        labels);
+    }
+
+    /** Registers a counter of a processor, unless it exists. */
+    void register(String counter) {
+        counters.computeIfAbsent(
+                counter,
+                name ->
+                        new ProcessorCounter(
+                                new AtomicLong(),
+                                metrics.counter(
+                                        "mortise_connector_events_total",
+                                        "Events that a processor counts, such as late records",
+                                        Stream.concat(labels.stream(), Stream.of("event", name))
+                                                .toArray(String[]::new))));
+    }
+
+    /** Adds to a registered counter. */
+    void add(String counter, long events) {
+        ProcessorCounter registered = Objects.requireNonNull(counters.get(counter));
+        registered.metric().add(events);
+        registered.value().addAndGet(events);
+    }
+
+    /** Returns the values of the registered counters. */
+    Map<String, Long> counters() {
+        Map<String, Long> values = new HashMap<>();
+        counters.forEach((name, counter) -> values.put(name, counter.value().get()));
+        return values;
+    }
+
+    /** Counts offsets that were deleted before a sink had exported them. */
+    void overtaken(long offsets) {
+        overtaken.add(offsets);
     }
 
     /** Counts records that were written to the external system or, by a source, to topics. */

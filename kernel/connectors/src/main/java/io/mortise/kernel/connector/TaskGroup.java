@@ -5,10 +5,12 @@ package io.mortise.kernel.connector;
 import io.mortise.kernel.connector.convert.Conversion;
 import io.mortise.kernel.connector.settings.ConnectorSettings;
 import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metrics.MeteredScope;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Connector;
+import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.plugin.PluginContext;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /** The state shared by one generation of a connector's tasks. Thread-safe. */
 final class TaskGroup implements AutoCloseable {
@@ -32,6 +35,8 @@ final class TaskGroup implements AutoCloseable {
     private final PluginContext plugin;
     private final ConnectorServices services;
     private final BrokerIdentity identity;
+    private final Supplier<FeatureLevel> featureLevel;
+    private final String stateSignature;
     private final int count;
     private final Runnable anew;
     private final MeteredScope metrics;
@@ -52,6 +57,7 @@ final class TaskGroup implements AutoCloseable {
             PluginContext plugin,
             ConnectorServices services,
             BrokerIdentity identity,
+            Supplier<FeatureLevel> featureLevel,
             Runnable anew) {
         this.definition = definition;
         this.connector = connector;
@@ -59,7 +65,16 @@ final class TaskGroup implements AutoCloseable {
         this.plugin = plugin;
         this.services = services;
         this.identity = identity;
-        this.count = count((int) settings.broker().integer(ConnectorSettings.TASKS));
+        this.featureLevel = featureLevel;
+        this.stateSignature =
+                connector instanceof ProcessorConnector processor
+                        ? PluginCall.call(
+                                plugin,
+                                settings.redaction(),
+                                () -> processor.stateSignature(settings.connector()))
+                        : "";
+        this.count =
+                hasState() ? 1 : count((int) settings.broker().integer(ConnectorSettings.TASKS));
         this.anew = anew;
         this.metrics = services.metrics().scope();
     }
@@ -97,6 +112,28 @@ final class TaskGroup implements AutoCloseable {
     /** Returns the topics that the connector reads. Only meaningful for a sink. */
     SinkTopics sinkTopics() {
         return new SinkTopics(definition, settings.broker(), services.topics());
+    }
+
+    /**
+     * Returns true if every node maintains the epochs of {@link DivergenceCheck}. An older node
+     * would export records without updating them, which would look like a loss.
+     */
+    boolean storesLeaderEpochs() {
+        return featureLevel().includes(FeatureLevel.SINK_EPOCHS);
+    }
+
+    FeatureLevel featureLevel() {
+        return featureLevel.get();
+    }
+
+    /** Returns {@link ProcessorConnector#stateSignature}, which is empty for other connectors. */
+    String stateSignature() {
+        return stateSignature;
+    }
+
+    /** Returns true for a processor with state. */
+    boolean hasState() {
+        return !stateSignature.isEmpty();
     }
 
     /** Returns the number of tasks. */
@@ -161,8 +198,8 @@ final class TaskGroup implements AutoCloseable {
     }
 
     /**
-     * Returns the positions from which a source resumes. Blocks until all writes of the given epoch
-     * are committed or aborted.
+     * Returns the positions from which a source or processor resumes. Blocks until all writes of
+     * the given epoch are committed or aborted.
      *
      * @throws RefusedException if the positions are unavailable, or with {@code FENCED_EPOCH} if
      *     newer tasks exist

@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -49,11 +50,15 @@ final class TaskThread {
     private long calledNanos;
 
     private volatile boolean stopping;
+    private volatile boolean polling;
     private volatile State state = State.RETRYING;
     private volatile int attempts;
     private volatile String lastError = "";
     private volatile String lacking = "";
     private volatile List<String> warnings = List.of();
+
+    /** Why the task has failed, or null. One field, so that the state is never seen without it. */
+    private volatile @Nullable String failure;
 
     /** The number of consecutive failures. */
     private int failures;
@@ -155,6 +160,19 @@ final class TaskThread {
         }
     }
 
+    /**
+     * Like {@link #call}, but the task stays running however long it takes. A source of Kafka
+     * Connect may block until it has records.
+     */
+    <T> T poll(Callable<T> source) throws Exception {
+        polling = true;
+        try {
+            return call(source);
+        } finally {
+            polling = false;
+        }
+    }
+
     /** Wakes the thread from {@link #await}. Thread-safe. */
     void wake() {
         wake.release();
@@ -215,8 +233,14 @@ final class TaskThread {
         awayNanos = null;
     }
 
+    /**
+     * Returns the state. A connected task is not shown as running while a call is overdue, or
+     * before its first success after a failure.
+     */
     State state() {
-        return state;
+        State current = failure == null ? state : State.FAILED;
+        boolean stalled = !lastError.isEmpty() || waitingSeconds() >= SLOW_SECONDS;
+        return current == State.RUNNING && stalled && !polling ? State.RETRYING : current;
     }
 
     /** Returns the number of starts since the last success. */
@@ -229,7 +253,7 @@ final class TaskThread {
      * call or a missing resource, or an empty string.
      */
     String lastError() {
-        String error = lastError;
+        String error = Objects.requireNonNullElse(failure, lastError);
         if (!error.isEmpty()) {
             return error;
         }
@@ -359,8 +383,8 @@ final class TaskThread {
     }
 
     private void retry(String error) {
-        state = State.RETRYING;
         lastError = readable(redaction.apply(error));
+        state = State.RETRYING;
         LOG.warn("{}: consecutive failure {}, retrying: {}", name, failures + 1, lastError);
     }
 
@@ -371,8 +395,7 @@ final class TaskThread {
     }
 
     private void fail(String error) {
-        state = State.FAILED;
-        lastError = redaction.apply(error);
-        LOG.error("{} is FAILED: {}", name, lastError);
+        failure = redaction.apply(error);
+        LOG.error("{} is FAILED: {}", name, failure);
     }
 }

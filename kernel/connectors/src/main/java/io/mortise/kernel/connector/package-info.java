@@ -6,7 +6,8 @@
  *
  * <p>Imports {@code connector.convert}, {@code connector.settings}, {@code connector.transform},
  * {@code delivery.append}, {@code delivery.message}, {@code delivery.read}, {@code metadata},
- * {@code metrics}, {@code partition}, {@code position}, {@code record}, {@code routing}.
+ * {@code metrics}, {@code partition}, {@code position}, {@code record}, {@code routing} and {@code
+ * runtime}.
  *
  * <ul>
  *   <li>A sink that stores its positions in the external system writes each record exactly once,

@@ -78,13 +78,15 @@ final class ConnectorNode implements AutoCloseable {
 
     private final VolatileFileLayer files;
     private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("connector-test");
-    private final Metadata metadata;
+    final Metadata metadata;
     private final TopicLogs logs;
     private final Postings postings;
     private final ShiftedClock clock = new ShiftedClock();
     final BrokerMetrics brokerMetrics = new BrokerMetrics();
     final BrokerTopics topics;
     final ConnectorRuntime runtime;
+    final Positions positions;
+    final Transactions transactions;
 
     /** Partitions begin to serve only when this is complete. */
     volatile CompletableFuture<Void> mayServe = CompletableFuture.completedFuture(null);
@@ -132,10 +134,10 @@ final class ConnectorNode implements AutoCloseable {
     }
 
     ConnectorNode() throws IOException {
-        this(new VolatileFileLayer());
+        this(new VolatileFileLayer(), -1);
     }
 
-    private ConnectorNode(VolatileFileLayer files) throws IOException {
+    private ConnectorNode(VolatileFileLayer files, int restoredEpoch) throws IOException {
         this.files = files;
         var metrics = new TestMetrics();
         var random = new Random(); // ids of topics differ from those that it finds
@@ -157,8 +159,9 @@ final class ConnectorNode implements AutoCloseable {
         topics = new BrokerTopics(metadata, TopicPolicy.DEFAULT, logs, logs, 0, random);
         postings = new Postings(topics, scheduler, files, metrics);
         var services = new DeliveryServices(topics, new OpenSecurity(), clock, scheduler, postings);
-        var positions = new Positions(services, new StateCounters(metrics));
+        positions = new Positions(services, new StateCounters(metrics));
         done(positions.start());
+        transactions = new Transactions(positions, metadata::allocateProducerIds, TIMEOUT_NANOS);
         runtime =
                 new ConnectorRuntime(
                         metadata,
@@ -167,9 +170,9 @@ final class ConnectorNode implements AutoCloseable {
                                 services.order(),
                                 scheduler,
                                 positions,
-                                new Transactions(
-                                        positions, metadata::allocateProducerIds, TIMEOUT_NANOS),
-                                brokerMetrics),
+                                transactions,
+                                brokerMetrics,
+                                restoredEpoch),
                         new SecretReferences(new ConfinedFiles(List.of()), List.of(), name -> null),
                         id -> null);
     }
@@ -203,7 +206,12 @@ final class ConnectorNode implements AutoCloseable {
     }
 
     static ConnectorNode after(VolatileFileLayer crash) throws IOException {
-        return new ConnectorNode(crash);
+        return new ConnectorNode(crash, -1);
+    }
+
+    /** Starts a node on files that count as a restored backup with the given highest epoch. */
+    static ConnectorNode restored(VolatileFileLayer backup, int epoch) throws IOException {
+        return new ConnectorNode(backup, epoch);
     }
 
     /** Starts a version of the plugin. */
@@ -291,12 +299,17 @@ final class ConnectorNode implements AutoCloseable {
 
     /** Appends texts and waits until they are durable. */
     void append(String topic, int index, String... texts) {
+        appendAt(1, topic, index, texts);
+    }
+
+    void appendAt(long millis, String topic, int index, String... texts) {
         Partition partition = partition(topic, index);
         ByteBuf batch = Unpooled.directBuffer();
         var builder = new BatchBuilder();
         builder.begin(batch);
         for (String text : texts) {
-            builder.append(1, null, Unpooled.copiedBuffer(text, UTF_8), Unpooled.EMPTY_BUFFER, 0);
+            builder.append(
+                    millis, null, Unpooled.copiedBuffer(text, UTF_8), Unpooled.EMPTY_BUFFER, 0);
         }
         builder.finish();
         var durable = new CompletableFuture<@Nullable Refusal>();

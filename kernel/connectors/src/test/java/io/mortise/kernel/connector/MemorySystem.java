@@ -45,6 +45,10 @@ class MemorySystem implements ConnectorProvider, SinkConnector {
     /** Whether it does. */
     boolean keepsPositions;
 
+    boolean acceptsReusedOffsets;
+
+    RecordIdentity identity = RecordIdentity.OTHER;
+
     boolean needsOffsetOrder = true;
 
     /** The text that it never takes. */
@@ -103,6 +107,16 @@ class MemorySystem implements ConnectorProvider, SinkConnector {
     @Override
     public boolean keepsPositions(Settings settings) {
         return keepsPositions;
+    }
+
+    @Override
+    public boolean acceptsReusedOffsets(Settings settings) {
+        return acceptsReusedOffsets;
+    }
+
+    @Override
+    public RecordIdentity recordIdentity(Settings settings) {
+        return identity;
     }
 
     @Override

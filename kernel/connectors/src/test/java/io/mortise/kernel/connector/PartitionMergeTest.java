@@ -48,7 +48,8 @@ class PartitionMergeTest {
                             .map(it -> new SinkReader(it, true, scheduler, LogPosition.at(0), null))
                             .toList(),
                     order,
-                    clock);
+                    clock,
+                    false);
 
     private MemoryPartition partition(int index) {
         return topic.partitions().get(index);

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Sinks of a plugin on a node with real topics. */
 class SinkRuntimeTest {
@@ -268,10 +269,12 @@ class SinkRuntimeTest {
 
     @Test
     void saysThatTheOtherSystemDoesNotAnswer() {
+        var writing = new CountDownLatch(1);
         var answer = new CountDownLatch(1);
         system.step =
                 (moment, task) -> {
                     if (moment == Moment.PUT) {
+                        writing.countDown();
                         answer.await();
                     }
                 };
@@ -280,6 +283,7 @@ class SinkRuntimeTest {
         node.install(system);
         node.connector("c", List.of("t"), Map.of("tasks.max", "2"));
         node.await("c", State.RUNNING);
+        Await.until("it writes", () -> writing.getCount() == 0);
         assertThat(node.runtime.status("c").lastError()).isEmpty();
         Await.until(
                 "it says so",
@@ -287,9 +291,50 @@ class SinkRuntimeTest {
                     node.pass(60);
                     return node.runtime.status("c").lastError().contains("has not answered for");
                 });
+        assertThat(node.runtime.status("c").state()).isEqualTo(State.RETRYING);
         answer.countDown();
         awaitTexts("a");
         Await.until("it is well", () -> node.runtime.status("c").lastError().isEmpty());
+    }
+
+    @Test
+    void reconnectedTaskIsNotRunningBeforeItHasWritten() {
+        var writes = new AtomicInteger();
+        var unlocked = new CountDownLatch(1);
+        system.step =
+                (moment, task) -> {
+                    if (moment == Moment.PUT) {
+                        if (writes.incrementAndGet() == 1) {
+                            throw new RetriableException("lock timeout", null);
+                        }
+                        unlocked.await();
+                    }
+                };
+        node.topic("t", 1);
+        node.append("t", 0, "a");
+        node.install(system);
+        node.connector("c", List.of("t"), Map.of());
+        Await.until("it writes again", () -> writes.get() == 2);
+        assertThat(node.runtime.status("c").state()).isEqualTo(State.RETRYING);
+        unlocked.countDown();
+        node.await("c", State.RUNNING);
+        assertThat(system.arrived).containsExactly("a");
+    }
+
+    @Test
+    void connectorWithoutItsPluginCountsAsFailedUnlessPaused() {
+        try (Registration _ = node.install(system)) {
+            node.connector("c", List.of("t"), Map.of());
+            node.connector("paused", List.of("t"), Map.of());
+            ConnectorNode.done(node.runtime.pause("paused", true));
+        }
+        assertThat(node.runtime.unassigned()).as("while the broker starts").isEmpty();
+        try (Registration _ = node.runtime.expectPlugins()) {
+            assertThat(node.runtime.unassigned()).extracting("name").containsExactly("c");
+            assertThat(node.brokerMetrics.text()).contains("mortise_connector_failed 1");
+            node.install(system);
+            assertThat(node.brokerMetrics.text()).contains("mortise_connector_failed 0");
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Sources on a node of their own. */
@@ -171,5 +172,20 @@ class SourceRuntimeTest {
         List<String> entries = new ArrayList<>();
         system.tasks.getLast().journal("schema").read(it -> entries.add(new String(it, UTF_8)));
         return entries;
+    }
+
+    @Test
+    void sourceThatBlocksUntilItHasRecordsStaysRunning() {
+        var available = new CompletableFuture<Boolean>();
+        system.polled = available::join;
+        run(1, "t", Map.of());
+        try {
+            Await.until("it polls", () -> system.polls.get() == 1);
+            node.pass(60);
+            assertThat(node.runtime.status("c").state()).isEqualTo(State.RUNNING);
+        } finally {
+            available.complete(true);
+        }
+        awaitAcknowledged(1);
     }
 }

@@ -7,9 +7,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.SerialExecutor;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.held.HeldLogLoader.Opened;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -28,7 +30,6 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +64,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
     /** Volatile because the metric reads it from another thread. */
     private volatile @Nullable HeldMessageStore holding;
 
+    private @Nullable RetainedSink retained;
     private boolean opening;
     private boolean warned;
 
@@ -96,7 +98,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                                 if (failed == null) {
                                     answer.complete(value);
                                 } else {
-                                    answer.completeExceptionally(cause(failed));
+                                    answer.completeExceptionally(Stages.cause(failed));
                                 }
                             });
         }
@@ -124,6 +126,21 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
         if (any()) {
             serialExecutor.execute(this::open);
         }
+    }
+
+    /**
+     * Begins to append due MQTT and AMQP messages. Call it once the append order and the retained
+     * messages have been recovered.
+     */
+    public void startRounds(RetainedSink sink) {
+        serialExecutor.execute(
+                () -> {
+                    retained = sink;
+                    HeldMessageStore now = holding;
+                    if (now != null) {
+                        now.startRounds(sink);
+                    }
+                });
     }
 
     /** Returns the view of held messages for the admin API. */
@@ -349,7 +366,7 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             return;
         }
         if (read == null) {
-            notOpened(cause(failed));
+            notOpened(Stages.cause(failed));
             return;
         }
         warned = false;
@@ -359,6 +376,9 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
                         services, producerIds, serialExecutor, read.partition(), log, read.state());
         holding = now;
         now.start();
+        if (retained != null) {
+            now.startRounds(retained);
+        }
         while (!waiting.isEmpty() && holding != null) {
             waiting.remove().run(now);
         }
@@ -403,12 +423,6 @@ public final class BrokerHeldMessages implements HeldMessages, AutoCloseable {
             now.close();
         }
         holding = null;
-    }
-
-    private static Throwable cause(Throwable failed) {
-        return failed instanceof CompletionException && failed.getCause() != null
-                ? failed.getCause()
-                : failed;
     }
 
     /**

@@ -2,16 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.held;
 
+import io.mortise.kernel.delivery.append.StampedAppend;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.held.HeldRecords.Append;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.mortise.kernel.record.BatchBuilder;
 import io.mortise.kernel.record.BatchFormat;
 import io.mortise.kernel.record.HeaderEncoder;
+import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.HeldMessage;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Placement;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,6 +27,9 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 
 /**
  * Appends due messages to one partition as an idempotent producer, one batch at a time. The
@@ -47,7 +54,20 @@ final class DueMessageAppender {
     private final PartitionKey partition;
 
     /** The messages that are being appended, or an empty list. */
-    private List<Entry> batch = List.of();
+    private List<Entry> batch = new ArrayList<>();
+
+    private long batchBytes;
+
+    /** Null until the first MQTT or AMQP message is due. */
+    private @Nullable DueRounds rounds;
+
+    /** The batch while it waits for the other members of its round. */
+    private @Nullable Loaded loaded;
+
+    /** The batch's place in the append order, or null if it has none. */
+    private @Nullable StampedAppend place;
+
+    private record Loaded(Topic topic, Map<Long, Stored> messages) {}
 
     private boolean idle = true;
     private boolean announced;
@@ -77,6 +97,7 @@ final class DueMessageAppender {
     void resume(Append append, List<Entry> entries) {
         entries.forEach(holding.index()::markLeaving);
         batch = entries;
+        batchBytes = entries.stream().mapToLong(Entry::bytes).sum();
         announced = true;
         producerId = append.producerId();
         sequence = append.sequence();
@@ -86,11 +107,11 @@ final class DueMessageAppender {
     /** Requests memory to begin a batch or to retry the current one. */
     void wake() {
         idle = false;
-        outlets.awaitRoom(this);
+        outlets.awaitRoom(this::proceed);
     }
 
     /** Called when memory is available for a batch. */
-    void proceed() {
+    private void proceed() {
         Topic topic = holding.topic(partition);
         if (topic == null) {
             if (!batch.isEmpty()) {
@@ -98,19 +119,43 @@ final class DueMessageAppender {
             }
             return;
         }
-        if (topic.partition(partition.index()) == null) {
-            holding.later(this::wake, MIN_PAUSE_MILLIS);
+        Entry first = batch.isEmpty() ? holding.index().firstDue(partition) : batch.getFirst();
+        if (first != null && holding.isOrdered(first)) {
+            rounds = outlets.rounds(topic.tenant());
+            rounds.join(this);
             return;
         }
-        if (batch.isEmpty()) {
-            batch = takeDue();
+        if (batch.isEmpty() && isAvailable()) {
+            takeDue();
         }
-        if (batch.isEmpty()) {
+        if (batch.isEmpty() || !isAvailable()) {
+            pause();
+        } else {
+            beginBatch();
+        }
+    }
+
+    boolean isAvailable() {
+        Topic topic = holding.topic(partition);
+        return topic != null && topic.partition(partition.index()) != null;
+    }
+
+    /** Waits until the partition is open and has a due message. */
+    void pause() {
+        if (isAvailable()) {
             idle = true;
             outlets.schedule(partition);
-            return;
+        } else {
+            holding.later(this::wake, MIN_PAUSE_MILLIS);
         }
-        setActiveBytes(Math.max(MIN_ACTIVE_BYTES, batchBytes()));
+    }
+
+    List<Entry> batch() {
+        return batch;
+    }
+
+    void beginBatch() {
+        setActiveBytes(Math.max(MIN_ACTIVE_BYTES, batchBytes));
         if (announced) {
             read();
         } else {
@@ -118,28 +163,39 @@ final class DueMessageAppender {
         }
     }
 
-    private List<Entry> takeDue() {
-        HeldIndex index = holding.index();
+    private void takeDue() {
         long now = holding.nowMillis();
-        List<Entry> taken = new ArrayList<>();
-        long bytes = 0;
-        for (Entry next = index.firstDue(partition);
-                next != null && next.dueMillis() <= now;
-                next = index.firstDue(partition)) {
-            bytes += next.bytes();
-            if (!taken.isEmpty()
-                    && (bytes > FULL_BYTES
-                            || next.brokerBuilt() != taken.getFirst().brokerBuilt())) {
-                break;
-            }
-            index.markLeaving(next);
-            taken.add(next);
+        Entry next = holding.index().firstDue(partition);
+        while (next != null && next.dueMillis() <= now && !holding.isOrdered(next) && take(next)) {
+            next = holding.index().firstDue(partition);
         }
-        return taken;
     }
 
-    private long batchBytes() {
-        return batch.stream().mapToLong(Entry::bytes).sum();
+    /** Adds a message to the batch, or returns false if that is full or of another kind. */
+    boolean take(Entry entry) {
+        if (!batch.isEmpty()
+                && (batchBytes + entry.bytes() > FULL_BYTES
+                        || entry.brokerBuilt() != batch.getFirst().brokerBuilt())) {
+            return false;
+        }
+        holding.index().markLeaving(entry);
+        batch.add(entry);
+        batchBytes += entry.bytes();
+        return true;
+    }
+
+    void abandonPlace() {
+        if (place != null) {
+            place.abandon();
+            place = null;
+        }
+    }
+
+    private void leaveRound() {
+        abandonPlace();
+        if (rounds != null) {
+            rounds.leave(this);
+        }
     }
 
     private void setActiveBytes(long bytes) {
@@ -152,6 +208,7 @@ final class DueMessageAppender {
     private void retryLater() {
         holding.later(this::wake, pauseMillis);
         pauseMillis = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
+        leaveRound();
         setActiveBytes(0);
     }
 
@@ -175,10 +232,10 @@ final class DueMessageAppender {
     }
 
     private void read() {
-        holding.then(holding.read(ids()), this::build, this::retryLater);
+        holding.then(holding.read(ids()), this::onRead, this::retryLater);
     }
 
-    private void build(Map<Long, Stored> found) {
+    private void onRead(Map<Long, Stored> found) {
         Topic topic = holding.topic(partition);
         if (found.size() < batch.size() && topic != null) {
             LOG.error(
@@ -188,22 +245,72 @@ final class DueMessageAppender {
                     topic.name(),
                     partition.index());
         }
-        if (found.isEmpty()) {
+        if (found.isEmpty() || topic == null) {
             done(0);
-            return;
+        } else if (holding.isOrdered(batch.getFirst())) {
+            loaded = new Loaded(topic, found);
+            Objects.requireNonNull(rounds).ready(this);
+        } else {
+            build(found, OrderStamp.NONE, Map.of());
         }
-        ByteBuf bytes = Unpooled.buffer(BatchFormat.HEADER_BYTES + (int) batchBytes());
+    }
+
+    /** Returns the place in the append order of the batch that was read. */
+    StampedAppend place(int firstRank) {
+        place =
+                new StampedAppend(
+                        holding.order(),
+                        Objects.requireNonNull(loaded).topic,
+                        partition.index(),
+                        firstRank,
+                        holding.serialExecutor());
+        return place;
+    }
+
+    /**
+     * Appends the batch that was read, with the stamp of its round and the rank of each message id.
+     */
+    void appendStamped(long stamp, Map<Long, Integer> ranks) {
+        Map<Long, Stored> found = Objects.requireNonNull(loaded).messages;
+        loaded = null;
+        Objects.requireNonNull(place).onTurn(() -> guarded(() -> build(found, stamp, ranks)));
+    }
+
+    /**
+     * Runs a step whose failure must not leave the partition's publishers waiting for this batch.
+     */
+    private void guarded(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("Cannot append due messages to {}; retrying", partition, e);
+            retryLater();
+        }
+    }
+
+    private void build(Map<Long, Stored> found, long stamp, Map<Long, Integer> ranks) {
+        ByteBuf bytes = Unpooled.buffer(BatchFormat.HEADER_BYTES + (int) batchBytes);
         ByteBuf headers = Unpooled.buffer();
         var builder = new BatchBuilder();
         builder.begin(bytes, batch.getFirst().brokerBuilt() ? BatchFormat.BROKER_BUILT : 0);
         long now = holding.nowMillis();
+        boolean stamped = false;
+        if (stamp != OrderStamp.NONE) {
+            now = Math.min(now, OrderStamp.millisOf(stamp));
+            stamped = builder.stampWithProducer(stamp, now);
+        }
+        List<HeldMessage> messages = new ArrayList<>();
         for (Entry entry : batch) {
             Stored stored = found.get(entry.id());
             if (stored == null) {
                 continue;
             }
             HeldMessage message = stored.message();
+            messages.add(message);
             headers.clear();
+            if (stamped) {
+                builder.rank(ranks.getOrDefault(entry.id(), 0));
+            }
             message.headers().forEach(it -> HeaderEncoder.write(headers, it.name(), it.value()));
             builder.append(
                     now,
@@ -213,14 +320,14 @@ final class DueMessageAppender {
                     message.headers().size());
         }
         builder.finish(producerId, (short) 0, sequence);
-        append(bytes, found.size());
+        append(bytes, messages);
     }
 
     private static @Nullable ByteBuf wrap(byte @Nullable [] bytes) {
         return bytes == null ? null : Unpooled.wrappedBuffer(bytes);
     }
 
-    private void append(ByteBuf bytes, int count) {
+    private void append(ByteBuf bytes, List<HeldMessage> messages) {
         Topic topic = holding.topic(partition);
         Partition log = topic == null ? null : topic.partition(partition.index());
         if (topic == null) {
@@ -231,23 +338,75 @@ final class DueMessageAppender {
             retryLater();
             return;
         }
-        Refusal refusal =
-                log.append(
+        var placement = new Placement();
+        var writes = new Writes(messages.size());
+        BooleanSupplier append =
+                () ->
+                        log.append(
                                 bytes,
                                 -1,
                                 Partition.Origin.BROKER,
                                 AckLevel.DURABLE,
                                 holding.serialExecutor(),
-                                failed -> {
-                                    if (failed == null) {
-                                        done(count);
-                                    } else {
-                                        retryLater();
-                                    }
-                                })
-                        .refusal();
+                                writes::completed,
+                                placement);
+        if (place != null && messages.stream().anyMatch(DueRetained::isRetained)) {
+            appendRetained(append, log, placement, messages).forEach(writes::keep);
+        } else {
+            var _ = append.getAsBoolean();
+        }
+        Refusal refusal = placement.refusal();
         if (refusal != null) {
-            refused(log, refusal, count, () -> append(bytes, count));
+            refused(log, refusal, messages.size(), () -> guarded(() -> append(bytes, messages)));
+        } else if (place != null && !placement.duplicate()) {
+            place.appended(placement.endOffset());
+        } else {
+            abandonPlace();
+        }
+    }
+
+    private List<RetainedSink.Copy> appendRetained(
+            BooleanSupplier append,
+            Partition log,
+            Placement placement,
+            List<HeldMessage> messages) {
+        RetainedSink sink = Objects.requireNonNull(holding.retained());
+        Lock placing = sink.placing();
+        placing.lock();
+        try {
+            return append.getAsBoolean()
+                    ? DueRetained.place(sink, log, placement, messages, holding.nowMillis())
+                    : List.of();
+        } finally {
+            placing.unlock();
+        }
+    }
+
+    /** Waits until a batch and the copies of its retained messages are durable. */
+    private final class Writes {
+        private final int messages;
+        private int pending = 1;
+        private boolean failed;
+
+        Writes(int messages) {
+            this.messages = messages;
+        }
+
+        void keep(RetainedSink.Copy copy) {
+            pending++;
+            copy.keep(
+                    holding.turn(),
+                    refusal -> holding.serialExecutor().execute(() -> completed(refusal)));
+        }
+
+        void completed(@Nullable Refusal refusal) {
+            failed |= refusal != null;
+            pending--;
+            if (pending == 0 && failed) {
+                retryLater();
+            } else if (pending == 0) {
+                done(messages);
+            }
         }
     }
 
@@ -257,7 +416,10 @@ final class DueMessageAppender {
             case BUSY -> log.onCapacity(holding.serialExecutor(), again);
             case OUT_OF_ORDER_SEQUENCE, UNKNOWN_PRODUCER, FENCED_PRODUCER -> {
                 producerId = -1; // the log was truncated and does not contain this batch
-                announce();
+                announced = false;
+                leaveRound();
+                setActiveBytes(0);
+                wake();
             }
             default -> {
                 if (!warned) {
@@ -279,10 +441,12 @@ final class DueMessageAppender {
         }
         warned = false;
         holding.appended(partition, batch);
-        batch = List.of();
+        batch = new ArrayList<>();
+        batchBytes = 0;
         announced = false;
         idle = true;
         pauseMillis = MIN_PAUSE_MILLIS;
+        leaveRound();
         setActiveBytes(0);
         if (holding.topic(partition) != null) {
             outlets.scheduleAfterBatch(partition);

@@ -4,6 +4,7 @@ package io.mortise.kernel.held;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Schedules each {@link DueMessageAppender}: it runs when its first message is due and the batches
  * of other outlets leave enough memory. Outlets run in turn, so a partition with millions of due
- * messages does not starve the others. Confined to the serial executor of its {@link
- * HeldMessageStore}.
+ * messages does not starve the others. MQTT and AMQP messages are an exception: {@link DueRounds}
+ * keeps their order. Confined to the serial executor of its {@link HeldMessageStore}.
  */
 final class DueMessageScheduler {
     /** The maximum wait before the wall clock is read again, in case it was adjusted. */
@@ -41,7 +42,8 @@ final class DueMessageScheduler {
     private final TreeSet<Alarm> alarmsByTime =
             new TreeSet<>(
                     Comparator.comparingLong(Alarm::dueMillis).thenComparingLong(Alarm::serial));
-    private final ArrayDeque<DueMessageAppender> waitingForRoom = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> waitingForRoom = new ArrayDeque<>();
+    private final Map<TenantId, DueRounds> rounds = new HashMap<>();
     private @Nullable Registration timer;
     private long timerMillis = Long.MAX_VALUE;
     private long turnedMillis;
@@ -60,6 +62,19 @@ final class DueMessageScheduler {
     DueMessageAppender of(PartitionKey partition) {
         return byPartition.computeIfAbsent(
                 partition, key -> new DueMessageAppender(holding, this, key));
+    }
+
+    DueRounds rounds(TenantId tenant) {
+        return rounds.computeIfAbsent(tenant, _ -> new DueRounds(holding, this));
+    }
+
+    void requestRounds() {
+        rounds.values().forEach(DueRounds::requestRound);
+    }
+
+    /** Returns the time up to which no idle appender has a due message. */
+    long wokenUpToMillis() {
+        return Math.min(turnedMillis, holding.nowMillis());
     }
 
     /** Reschedules a partition that may have a new earliest due time. */
@@ -87,19 +102,16 @@ final class DueMessageScheduler {
      */
     void scheduleAfterBatch(PartitionKey partition) {
         Entry first = holding.index().firstDue(partition);
-        if (first != null && first.dueMillis() <= Math.min(turnedMillis, holding.nowMillis())) {
+        if (first != null && first.dueMillis() <= wokenUpToMillis()) {
             of(partition).wake();
         } else {
             schedule(partition);
         }
     }
 
-    /**
-     * Calls {@link DueMessageAppender#proceed} when memory is available, in the order of the
-     * requests.
-     */
-    void awaitRoom(DueMessageAppender outlet) {
-        waitingForRoom.add(outlet);
+    /** Runs a task when memory is available, in the order of the requests. */
+    void awaitRoom(Runnable task) {
+        waitingForRoom.add(task);
         admit();
     }
 
@@ -118,7 +130,7 @@ final class DueMessageScheduler {
         admitting = true;
         try {
             while (activeBytes < MAX_ACTIVE_BYTES && !waitingForRoom.isEmpty()) {
-                waitingForRoom.remove().proceed();
+                waitingForRoom.remove().run();
             }
         } finally {
             admitting = false;
@@ -132,7 +144,12 @@ final class DueMessageScheduler {
         alarmsByTime.removeIf(alarm -> !alarms.containsKey(alarm.outlet));
     }
 
-    void stopTimer() {
+    void close() {
+        stopTimer();
+        byPartition.values().forEach(DueMessageAppender::abandonPlace);
+    }
+
+    private void stopTimer() {
         if (timer != null) {
             timer.close();
             timer = null;

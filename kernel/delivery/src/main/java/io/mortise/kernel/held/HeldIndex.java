@@ -27,7 +27,7 @@ import java.util.function.Function;
  * #size}.
  */
 final class HeldIndex {
-    private static final Comparator<Entry> BY_DUE_TIME =
+    static final Comparator<Entry> BY_DUE_TIME =
             Comparator.comparingLong(Entry::dueMillis).thenComparingLong(Entry::id);
 
     private final Function<TopicId, @Nullable TenantId> tenantOfTopic;

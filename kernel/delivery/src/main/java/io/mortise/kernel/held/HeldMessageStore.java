@@ -3,13 +3,18 @@
 package io.mortise.kernel.held;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.append.AppendOrder;
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.DelayedPublishes;
+import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.held.HeldRecords.Append;
 import io.mortise.kernel.held.HeldRecords.Source;
 import io.mortise.kernel.held.HeldRecords.Stored;
 import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.HeldMessage;
 import io.mortise.spi.broker.HeldMessages.Held;
@@ -58,6 +63,8 @@ final class HeldMessageStore {
     /** Deleted topics whose messages are being dropped. */
     private final Set<TopicId> purging = new HashSet<>();
 
+    private final LoopTurn turn;
+    private @Nullable RetainedSink retained;
     private boolean closed;
 
     HeldMessageStore(
@@ -70,6 +77,7 @@ final class HeldMessageStore {
         this.services = services;
         this.producerIds = producerIds;
         this.always = lane;
+        this.turn = new LoopTurn(lane, services.buffers());
         this.serialExecutor = task -> lane.execute(() -> unlessClosed(task));
         this.partition = partition;
         this.log = log;
@@ -102,7 +110,33 @@ final class HeldMessageStore {
 
     void close() {
         closed = true;
-        outlets.stopTimer();
+        outlets.close();
+    }
+
+    /** See {@link BrokerHeldMessages#startRounds}. */
+    void startRounds(RetainedSink sink) {
+        retained = sink;
+        outlets.requestRounds();
+    }
+
+    /** Returns null until {@link #startRounds} is called. */
+    @Nullable RetainedSink retained() {
+        return retained;
+    }
+
+    /** Returns true for the messages that {@link DueRounds} orders across partitions. */
+    boolean isOrdered(Entry entry) {
+        return entry.brokerBuilt()
+                && (index.isOwner(DelayedPublishes.OWNER, entry)
+                        || index.isOwner(DelayedPublishes.EXACTLY_ONCE_OWNER, entry));
+    }
+
+    AppendOrder order() {
+        return services.order();
+    }
+
+    LoopTurn turn() {
+        return turn;
     }
 
     HeldIndex index() {
@@ -322,8 +356,8 @@ final class HeldMessageStore {
                                 failed == null ? () -> next.accept(value) : onFailure));
     }
 
-    void later(Runnable task, long millis) {
-        services.scheduler()
+    Registration later(Runnable task, long millis) {
+        return services.scheduler()
                 .schedule(
                         () -> serialExecutor.execute(task), TimeUnit.MILLISECONDS.toNanos(millis));
     }

@@ -4,6 +4,7 @@
 package io.mortise.kernel.position;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -88,7 +88,7 @@ public final class Positions {
             return false;
         }
         Throwable failed = opening.exceptionNow();
-        Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
+        Throwable cause = Stages.cause(failed);
         return cause instanceof RefusedException refused
                 && refused.refusal().remedy() == Remedy.RETRY_LATER;
     }

@@ -7,6 +7,7 @@ import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.partition.TransactionalPartition;
 import io.mortise.kernel.record.TransactionMarker;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -22,7 +23,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -131,9 +131,7 @@ final class TransactionMarkerWriter {
     }
 
     private static boolean isUnknown(Throwable failed) {
-        Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
-        return cause instanceof RefusedException refused
-                && refused.refusal().reason() == Reason.UNKNOWN_PRODUCER;
+        return Stages.isRefusal(failed, Reason.UNKNOWN_PRODUCER);
     }
 
     private void write(PartitionKey to, TransactionMarker marker, Ending ending) {

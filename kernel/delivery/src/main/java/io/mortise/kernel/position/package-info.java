@@ -7,7 +7,7 @@
  * the positions after them. The design is described in docs/internals/transactions.md.
  *
  * <p>Imports {@code delivery}, {@code delivery.message}, {@code partition}, {@code record}, {@code
- * state}.
+ * runtime} and {@code state}.
  *
  * <ul>
  *   <li>Written positions survive a crash, and writes with an earlier epoch are refused ({@code

@@ -29,9 +29,10 @@ final class BlockFile {
     /** Returns the stored block, or null if the file is missing or unreadable. */
     @Nullable Block read() throws IOException {
         ByteBuffer body = file.read();
-        if (body == null) {
-            return null;
-        }
+        return body == null ? null : decode(body);
+    }
+
+    static Block decode(ByteBuffer body) {
         int epoch = body.getInt();
         long from = body.getLong();
         long end = body.getLong();
@@ -52,6 +53,10 @@ final class BlockFile {
     }
 
     void write(Block block) throws IOException {
+        file.write(encode(block));
+    }
+
+    static byte[] encode(Block block) {
         char[] places = block.places();
         int columns = Fingerprint.HASHES + (places == null ? 0 : 1);
         ByteBuffer body = ByteBuffer.allocate(HEADER_BYTES + 2 * columns * block.count());
@@ -63,7 +68,7 @@ final class BlockFile {
         if (places != null) {
             put(body, places);
         }
-        file.write(body.array());
+        return body.array();
     }
 
     private static void put(ByteBuffer body, char[] column) {

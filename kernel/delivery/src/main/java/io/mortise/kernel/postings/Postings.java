@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * An index that finds the offsets in a log that a filter may match. Nothing is indexed on append. A
@@ -47,8 +50,17 @@ public final class Postings implements AutoCloseable {
     /** The maximum number of filters for which using the index is worthwhile. */
     private static final int MAX_FILTERS = 64;
 
+    /** Limits the files of records that are only in an object store to about 256 MB. */
+    private static final int MAX_COLD_FILES = 512;
+
     /** The disk space that must remain free after a block file is written. */
     private static final long SPARE_BYTES = 256L << 20;
+
+    /** A partition whose blocks are built on another node, so that its log need not be fetched. */
+    public interface Remote {
+        /** Obtains the result of {@link Postings#export} from that node. */
+        void fetchBlock(long offset, Consumer<ByteBuffer> block);
+    }
 
     private final Topics topics;
     private final Scheduler scheduler;
@@ -230,6 +242,19 @@ public final class Postings implements AutoCloseable {
                 });
     }
 
+    /**
+     * Like {@link #extend}, and passes on the encoded block, which is empty if indexing has failed.
+     */
+    public void export(Partition partition, long offset, Consumer<byte[]> then) {
+        extend(
+                partition,
+                offset,
+                () -> {
+                    Block block = find(partition, Cell.of(partition, offset));
+                    then.accept(block == null ? new byte[0] : BlockFile.encode(block));
+                });
+    }
+
     private void beginDue() {
         while (running < AT_ONCE && !due.isEmpty()) {
             running++;
@@ -243,6 +268,17 @@ public final class Postings implements AutoCloseable {
             Block begun = find(partition, cell);
             if (begun != null && begun.covers(offset)) {
                 end(cell, begun);
+            } else if (partition instanceof Remote remote) {
+                remote.fetchBlock(
+                        offset,
+                        bytes ->
+                                scheduler.execute(
+                                        () ->
+                                                end(
+                                                        cell,
+                                                        bytes.hasRemaining()
+                                                                ? BlockFile.decode(bytes)
+                                                                : null)));
             } else {
                 new Indexing(partition, epoch, cell, begun, scheduler, run -> indexed(cell, run))
                         .step();
@@ -327,9 +363,13 @@ public final class Postings implements AutoCloseable {
      */
     private void cleanUp() {
         try {
+            int coldFiles = 0;
             for (String name : files.list("")) {
                 Cell cell = Cell.parse(name);
-                if (cell == null || over(cell)) {
+                if (cell == null
+                        || isBelow(cell, Partition::logStartOffset)
+                        || (isBelow(cell, Partition::localStartOffset)
+                                && ++coldFiles > MAX_COLD_FILES)) {
                     files.delete(name);
                 }
             }
@@ -352,13 +392,13 @@ public final class Postings implements AutoCloseable {
         }
     }
 
-    private boolean over(Cell cell) {
+    private boolean isBelow(Cell cell, ToLongFunction<Partition> start) {
         Topic topic = topics.find(cell.topic());
         if (topic == null || cell.partition() >= topic.partitionCount()) {
             return true;
         }
         Partition partition = topic.partition(cell.partition());
-        return partition != null && partition.logStartOffset() >= cell.end();
+        return partition != null && start.applyAsLong(partition) >= cell.end();
     }
 
     @Override

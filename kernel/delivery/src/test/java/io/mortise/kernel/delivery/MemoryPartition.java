@@ -519,7 +519,23 @@ public final class MemoryPartition implements Partition {
 
     @Override
     public void offsetForTimestamp(long millis, Executor executor, TimestampCallback callback) {
-        throw new UnsupportedOperationException();
+        var cursor = new RecordCursor();
+        for (byte[] batch : batches) {
+            cursor.reset(Unpooled.wrappedBuffer(batch), 0);
+            while (cursor.next()) {
+                if (cursor.offset() >= start && cursor.timestampMillis() >= millis) {
+                    executor.execute(
+                            () ->
+                                    callback.completed(
+                                            cursor.offset(),
+                                            cursor.timestampMillis(),
+                                            epoch,
+                                            null));
+                    return;
+                }
+            }
+        }
+        executor.execute(() -> callback.completed(-1, -1, -1, null));
     }
 
     @Override

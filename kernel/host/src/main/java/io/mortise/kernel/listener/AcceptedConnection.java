@@ -4,6 +4,7 @@ package io.mortise.kernel.listener;
 
 import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Principal;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -57,7 +58,7 @@ final class AcceptedConnection implements Connection {
                 known,
                 encrypted(),
                 sinceMillis,
-                new ClientControl(channel));
+                new ChannelControl(channel));
     }
 
     @Override
@@ -93,9 +94,34 @@ final class AcceptedConnection implements Connection {
     }
 
     @Override
+    public @Nullable CertificateLogin certificateLogin() {
+        // Only the port whose authorities verified the certificate may interpret it. That is not
+        // the claim's port if an HTTP listener has handed the connection over.
+        Port port = claim.name().equals(listener()) ? claim.port() : null;
+        ListenerSettings.Tls tls = port == null ? null : port.settings().tls();
+        if (tls == null || tls.login() == null) {
+            return null;
+        }
+        X509Certificate certificate = certificate();
+        return certificate == null ? null : tls.login().apply(certificate);
+    }
+
+    @Override
     public @Nullable Endpoint relayEndpoint() {
         RelayHeader relayed = RelayIntake.header(channel);
         return relayed == null ? null : relayed.endpoint(listener());
+    }
+
+    @Override
+    public @Nullable Principal forwardedPrincipal() {
+        RelayHeader relayed = RelayIntake.header(channel);
+        return relayed == null ? null : relayed.principal();
+    }
+
+    @Override
+    public int relayNodeId() {
+        RelayHeader relayed = RelayIntake.header(channel);
+        return relayed == null ? -1 : relayed.nodeId();
     }
 
     @Override

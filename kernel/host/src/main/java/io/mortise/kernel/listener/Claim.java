@@ -197,6 +197,10 @@ final class Claim {
             channel.close();
             return;
         }
+        InputFence fence = plugin().listeners().fence();
+        if (fence != null && channel.pipeline().get(InputFence.class) == null) {
+            channel.pipeline().addLast(fence);
+        }
         try {
             request.acceptor()
                     .accept(new AcceptedConnection(this, arrival, remote, clock.wallMillis()));

@@ -23,9 +23,4 @@ final class ConnectionCloseLog {
     static void log(Channel channel, String why) {
         CONNECTIONS.debug("client at {} closed: {}", PeerAddress.of(channel), why);
     }
-
-    /** Replaces all but printable ASCII characters in a client's text, so that it can be logged. */
-    static String printable(String text) {
-        return text.replaceAll("[^ -~]", "?");
-    }
 }

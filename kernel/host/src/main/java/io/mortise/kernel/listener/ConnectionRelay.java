@@ -9,6 +9,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Broker.Endpoint;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.protocol.ListenerSpec;
+import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -47,10 +49,15 @@ public final class ConnectionRelay implements AutoCloseable {
     /** Each relayed connection takes one of the machine's ports for outgoing connections. */
     static final int MAX_CONNECTIONS = 25_000;
 
+    static final String NAME = "relay";
+
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelay.class);
     private static final int MAX_LOOPS = 4;
 
-    /** Limits the TLS handshakes that one event loop demands of the active node at a time. */
+    /**
+     * Limits the TLS handshakes that the active node does at a time for one event loop of the
+     * relay, and for all forwarded connections.
+     */
     private static final int MAX_ATTEMPTS = 4;
 
     private static final long WAIT_SECONDS = 10;
@@ -66,26 +73,34 @@ public final class ConnectionRelay implements AutoCloseable {
     private static final WriteBufferWaterMark BUFFERED_BYTES =
             new WriteBufferWaterMark(16 << 10, 64 << 10);
 
+    private volatile int nodeId;
     private final Listeners listeners;
     private final PluginListeners loops;
     private final AtomicInteger open = new AtomicInteger();
     private final Map<EventLoop, LoopClients> byLoop = new ConcurrentHashMap<>();
     private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+    private final Set<ForwardedConnection> forwarded = ConcurrentHashMap.newKeySet();
+    private final AttemptSlots forwardAttempts = new AttemptSlots(MAX_ATTEMPTS);
     private volatile @Nullable RelayTarget target;
 
-    public ConnectionRelay(Listeners listeners) {
+    public ConnectionRelay(int nodeId, Listeners listeners) {
+        this.nodeId = nodeId;
         this.listeners = listeners;
         int count = Math.min(MAX_LOOPS, Runtime.getRuntime().availableProcessors());
-        this.loops = listeners.open("relay", count, ConnectionRelay.class.getClassLoader());
+        this.loops = listeners.open(NAME, count, ConnectionRelay.class.getClassLoader());
         loops.startLoops();
     }
 
     /**
      * Opens this node's listeners of the given protocols, and closes those of other protocols. A
      * listener that cannot be opened is logged once, and tried again by the next call. May block.
+     *
+     * @param served those of the protocols that run on this node
      */
-    public void listen(List<ListenerSpec> protocols) {
-        listeners.relay(this, protocols).forEach(it -> warn("Cannot relay: " + it.message()));
+    public void listen(List<ListenerSpec> protocols, Set<String> served) {
+        listeners
+                .relay(this, protocols, served)
+                .forEach(it -> warn("Cannot relay: " + it.message()));
     }
 
     /**
@@ -100,6 +115,55 @@ public final class ConnectionRelay implements AutoCloseable {
     public void relayTo(@Nullable RelayTarget active) {
         target = active;
         byLoop.forEach((loop, each) -> loop.execute(each::targetChanged));
+        forwarded.forEach(ForwardedConnection::targetChanged);
+    }
+
+    /** Sets the id of a broker node, which changes with its lease. */
+    public void identify(int id) {
+        nodeId = id;
+    }
+
+    /** Returns the number of connections to the active node. */
+    public int connections() {
+        return open.get() + forwarded.size();
+    }
+
+    /** See {@link io.mortise.spi.protocol.StatelessProtocolContext#forward}. */
+    public void forward(Connection client, Principal principal, Consumer<Channel> connected) {
+        var connection =
+                new ForwardedConnection(
+                        client.channel(),
+                        listeners.transport(),
+                        forwardAttempts,
+                        () -> target,
+                        connected);
+        List<Endpoint> endpoints = endpointsOf(client);
+        if (endpoints.isEmpty()
+                || !(client.channel().localAddress() instanceof InetSocketAddress reached)) {
+            connection.refuse("its listener is closing");
+        } else if (connections() >= MAX_CONNECTIONS) {
+            connection.refuse(
+                    "this node has " + MAX_CONNECTIONS + " connections to the active one");
+        } else {
+            forwarded.add(connection);
+            client.channel().closeFuture().addListener(_ -> forwarded.remove(connection));
+            connection.open(
+                    new RelayHeader(
+                            nodeId,
+                            endpoints,
+                            client.remote(),
+                            reached,
+                            client.encrypted(),
+                            client.certificate(),
+                            new byte[0],
+                            principal));
+        }
+    }
+
+    private List<Endpoint> endpointsOf(Connection client) {
+        return listeners.endpoints().stream()
+                .filter(each -> each.listener().equals(client.listener()))
+                .toList();
     }
 
     private void warn(String message) {
@@ -126,10 +190,7 @@ public final class ConnectionRelay implements AutoCloseable {
     public void takeOver(Connection connection, ByteBuf received, AdminOptions options) {
         var accepted = (AcceptedConnection) connection;
         Channel channel = accepted.channel();
-        List<Endpoint> endpoints =
-                listeners.endpoints().stream()
-                        .filter(it -> it.listener().equals(accepted.listener()))
-                        .toList();
+        List<Endpoint> endpoints = endpointsOf(accepted);
         if (endpoints.isEmpty()) { // The listener is closing.
             received.release();
             var _ = channel.close();
@@ -238,7 +299,9 @@ public final class ConnectionRelay implements AutoCloseable {
         private @Nullable Claim sharing;
 
         private byte[] header = {};
-        private String lastFailure = "no node is active";
+
+        /** Why the last attempt failed, or null if none has. */
+        private @Nullable String lastFailure;
 
         // The current attempt, or the established connection.
         private @Nullable RelayTarget node;
@@ -257,7 +320,7 @@ public final class ConnectionRelay implements AutoCloseable {
             this.deadline =
                     channel.eventLoop()
                             .schedule(
-                                    () -> refuse(lastFailure),
+                                    () -> refuse(timeoutReason()),
                                     admin == null ? WAIT_SECONDS : ADMIN_WAIT_SECONDS,
                                     TimeUnit.SECONDS);
             this.onClose =
@@ -305,12 +368,14 @@ public final class ConnectionRelay implements AutoCloseable {
             try {
                 header =
                         new RelayHeader(
+                                        nodeId,
                                         endpoints,
                                         client,
                                         reached,
                                         encrypted,
                                         AcceptedConnection.certificate(channel),
-                                        admin == null ? new byte[0] : admin.tokenDigest())
+                                        admin == null ? new byte[0] : admin.tokenDigest(),
+                                        null)
                                 .encode();
                 ofLoop.add(this);
             } catch (IOException | CertificateException invalid) {
@@ -417,6 +482,19 @@ public final class ConnectionRelay implements AutoCloseable {
                 // Bypass the handlers, which would wait for a node that may hang.
                 upstream.unsafe().close(upstream.voidPromise());
             }
+        }
+
+        private String timeoutReason() {
+            RelayTarget active = target;
+            if (active == null) {
+                return "no node is active";
+            }
+            if (header.length == 0) {
+                return "the client has not completed its handshake";
+            }
+            return lastFailure != null
+                    ? lastFailure
+                    : "the active " + active + " has not answered in time";
         }
 
         private void refuse(String why) {

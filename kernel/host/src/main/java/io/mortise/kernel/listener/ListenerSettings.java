@@ -2,10 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.spi.security.CertificateLogin;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -90,8 +94,12 @@ public record ListenerSettings(
      *     io.mortise.spi.RefusedException} if one is unreadable. Suppliers for the same files are
      *     equal
      * @param requireClientCertificate whether a client without a certificate is refused
+     * @param login derives a client's identity from its certificate; null without {@code tls.login}
      */
-    public record Tls(Supplier<Pem> files, boolean requireClientCertificate) {}
+    public record Tls(
+            Supplier<Pem> files,
+            boolean requireClientCertificate,
+            @Nullable Function<X509Certificate, CertificateLogin> login) {}
 
     /**
      * The contents of a listener's PEM files.

@@ -30,6 +30,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,8 +38,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -75,6 +78,8 @@ public final class Listeners implements AutoCloseable {
     /** Read for every client metadata request, and replaced when a listener opens or closes. */
     private volatile List<Endpoint> endpoints = List.of();
 
+    private volatile @Nullable InputFence fence;
+    private volatile Consumer<Consumer<Client>> remoteClients = _ -> {};
     private volatile MemoryBudget memory = MemoryBudget.UNLIMITED;
 
     /**
@@ -112,9 +117,28 @@ public final class Listeners implements AutoCloseable {
         return opened;
     }
 
-    /** Visits every connected client, in no particular order. */
+    /** Visits every connected client, in no particular order. Blocks if there are broker nodes. */
     public void eachClient(Consumer<Client> visitor) {
         runs.forEach(run -> run.eachClient(visitor));
+        remoteClients.accept(visitor);
+    }
+
+    /** Sets the source of the clients of other nodes. */
+    public void includeClients(Consumer<Consumer<Client>> source) {
+        remoteClients = source;
+    }
+
+    /** Returns the number of connections that plugins serve on this node. */
+    public int connections() {
+        return runs.stream()
+                .filter(it -> !it.id().equals(ConnectionRelay.NAME))
+                .mapToInt(PluginListeners::connections)
+                .sum();
+    }
+
+    /** Stops accepting the connections of some plugins. */
+    public void stopListening(Predicate<String> pluginIds) {
+        runs.stream().filter(it -> pluginIds.test(it.id())).forEach(PluginListeners::stopListening);
     }
 
     /**
@@ -122,6 +146,19 @@ public final class Listeners implements AutoCloseable {
      */
     public void limitBy(MemoryBudget budget) {
         memory = budget;
+    }
+
+    /**
+     * Checks each read of the connections that plugins accept from now on.
+     *
+     * @param mayServe called on the event loop; the connection is closed if it returns false
+     */
+    public void fenceInput(BooleanSupplier mayServe) {
+        fence = new InputFence(mayServe);
+    }
+
+    @Nullable InputFence fence() {
+        return fence;
     }
 
     MemoryBudget memory() {
@@ -242,9 +279,13 @@ public final class Listeners implements AutoCloseable {
     /**
      * Gives a relay the ports of exactly these protocols' listeners.
      *
+     * @param served the protocols that run on this node. They are relayed only on a port that they
+     *     share with another
      * @return why some of the listeners could not be opened
      */
-    synchronized List<Refusal> relay(ConnectionRelay relay, List<ListenerSpec> protocols) {
+    synchronized List<Refusal> relay(
+            ConnectionRelay relay, List<ListenerSpec> protocols, Set<String> served) {
+        Set<Port> needed = new HashSet<>();
         List<Refusal> failures = new ArrayList<>();
         Map<Port, List<Endpoint>> wanted = new HashMap<>();
         for (ListenerSpec spec : protocols) {
@@ -252,8 +293,13 @@ public final class Listeners implements AutoCloseable {
                     .forEach(
                             (name, listener) -> {
                                 try {
-                                    if (listener.enabled()) {
+                                    boolean local = served.contains(spec.name());
+                                    if (listener.enabled()
+                                            && (!local || byListener.containsKey(name))) {
                                         Port port = relayPort(spec, name, listener);
+                                        if (!local) {
+                                            needed.add(port);
+                                        }
                                         wanted.computeIfAbsent(port, _ -> new ArrayList<>())
                                                 .add(
                                                         endpoint(
@@ -269,6 +315,7 @@ public final class Listeners implements AutoCloseable {
                                 }
                             });
         }
+        wanted.keySet().retainAll(needed);
         for (Port port : ports()) {
             port.relay(relay, wanted.getOrDefault(port, List.of()));
             closeIfAbandoned(port);
@@ -497,7 +544,7 @@ public final class Listeners implements AutoCloseable {
     private void refreshEndpoints() {
         var found = new ArrayList<Endpoint>();
         byListener.forEach((name, port) -> addEndpoint(name, port, found));
-        endpoints = List.copyOf(found);
+        endpoints = found.stream().distinct().toList();
     }
 
     private synchronized List<Port> ports() {

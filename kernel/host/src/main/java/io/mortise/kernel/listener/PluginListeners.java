@@ -84,7 +84,8 @@ public final class PluginListeners implements Registration {
     void eachClient(Consumer<Client> visitor) {
         for (Channel channel : channels) {
             AcceptedConnection connection = AcceptedConnection.of(channel);
-            if (connection != null) {
+            // A broker node lists the client whose requests it forwards.
+            if (connection != null && connection.forwardedPrincipal() == null) {
                 visitor.accept(connection.client(id));
             }
         }

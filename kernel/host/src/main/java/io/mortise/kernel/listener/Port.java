@@ -46,7 +46,11 @@ final class Port {
     /** The relay and the listeners for which it accepts connections, or null if it does not. */
     private volatile @Nullable Relayed relayed;
 
-    private record Relayed(ConnectionRelay relay, List<Endpoint> endpoints) {}
+    private record Relayed(ConnectionRelay relay, List<Endpoint> endpoints) {
+        boolean includes(Claim claim) {
+            return endpoints.stream().anyMatch(it -> it.listener().equals(claim.name()));
+        }
+    }
 
     /** The newest claim of each listener. A claim that accepts any protocol comes last. */
     private volatile List<Claim> current = List.of();
@@ -203,8 +207,11 @@ final class Port {
             List<Claim> takers = current;
             Relayed relay = relayed;
             if (relay != null) {
-                // Only the admin plugin runs beside a relay.
-                Claim admin = takers.isEmpty() ? null : takers.getLast();
+                Claim admin =
+                        takers.stream()
+                                .filter(it -> !relay.includes(it))
+                                .reduce((_, last) -> last)
+                                .orElse(null);
                 relay.relay().take(child, entrance, relay.endpoints(), admin);
                 return;
             }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.kernel.runtime.LogText;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -64,8 +65,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
             failed = true;
             ConnectionCloseLog.log(
                     ctx.channel(),
-                    "no PROXY header: "
-                            + ConnectionCloseLog.printable(String.valueOf(cause.getMessage())));
+                    "no PROXY header: " + LogText.printable(String.valueOf(cause.getMessage())));
             ctx.close();
         }
     }

@@ -3,7 +3,9 @@
 
 package io.mortise.kernel.listener;
 
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ import java.util.List;
 /**
  * What a passive node knows about a client whose connection it relays.
  *
+ * @param nodeId the id of the relaying node, or -1 if it runs 0.6.0
  * @param listeners the listeners of the port that the client reached, as that node advertises them
  * @param client the client's address, from a PROXY header if there was one
  * @param reached the address of the socket that the client reached
@@ -30,15 +33,23 @@ import java.util.List;
  * @param certificate the client's verified certificate, or null if it presented none
  * @param adminTokenDigest the digest of the relaying node's admin token on a connection that its
  *     admin plugin has handed over; otherwise empty
+ * @param principal the user that a broker node has authenticated, or null
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 record RelayHeader(
+        int nodeId,
         List<Endpoint> listeners,
         InetSocketAddress client,
         InetSocketAddress reached,
         boolean encrypted,
         @Nullable X509Certificate certificate,
-        byte[] adminTokenDigest) {
+        byte[] adminTokenDigest,
+        @Nullable Principal principal) {
+    /** The node id is sent as the host of a listener with this name, which 0.6.0 ignores. */
+    private static final String NODE_ID = "$node";
+
+    /** So is a principal, as {@code tenant/name}, with port 1 if it is anonymous. */
+    private static final String PRINCIPAL = "$principal";
 
     /**
      * Returns the relaying node's endpoint of a listener, or null if the port is not that
@@ -54,8 +65,17 @@ record RelayHeader(
     byte[] encode() throws IOException, CertificateException {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
-        out.writeShort(listeners.size());
-        for (Endpoint endpoint : listeners) {
+        List<Endpoint> entries = new ArrayList<>(listeners);
+        if (principal != null) {
+            entries.add(
+                    new Endpoint(
+                            PRINCIPAL,
+                            principal.tenant().name() + "/" + principal.name(),
+                            principal.anonymous() ? 1 : 0));
+        }
+        entries.add(new Endpoint(NODE_ID, Integer.toString(nodeId), 0));
+        out.writeShort(entries.size());
+        for (Endpoint endpoint : entries) {
             out.writeUTF(endpoint.listener());
             out.writeUTF(endpoint.host());
             out.writeShort(endpoint.port());
@@ -82,6 +102,12 @@ record RelayHeader(
         for (int i = in.readUnsignedShort(); i > 0; i--) {
             listeners.add(new Endpoint(in.readUTF(), in.readUTF(), in.readUnsignedShort()));
         }
+        boolean hasNodeId = listeners.size() > 1 && listeners.getLast().listener().equals(NODE_ID);
+        int nodeId = hasNodeId ? parseNodeId(listeners.removeLast().host()) : -1;
+        Principal principal =
+                listeners.size() > 1 && listeners.getLast().listener().equals(PRINCIPAL)
+                        ? parsePrincipal(listeners.removeLast())
+                        : null;
         InetSocketAddress client = readAddress(in);
         InetSocketAddress reached = readAddress(in);
         boolean encrypted = in.readBoolean();
@@ -92,7 +118,27 @@ record RelayHeader(
                         : (X509Certificate)
                                 CertificateFactory.getInstance("X.509").generateCertificate(in);
         return new RelayHeader(
-                listeners, client, reached, encrypted, certificate, adminTokenDigest);
+                nodeId,
+                listeners,
+                client,
+                reached,
+                encrypted,
+                certificate,
+                adminTokenDigest,
+                principal);
+    }
+
+    private static Principal parsePrincipal(Endpoint entry) {
+        String[] parts = entry.host().split("/", 2);
+        return new Principal(new TenantId(parts[0]), parts[1], entry.port() == 1);
+    }
+
+    private static int parseNodeId(String text) throws IOException {
+        try {
+            return Integer.parseInt(text);
+        } catch (NumberFormatException invalid) {
+            throw new IOException("invalid node id", invalid);
+        }
     }
 
     private static InetSocketAddress readAddress(DataInputStream in) throws IOException {

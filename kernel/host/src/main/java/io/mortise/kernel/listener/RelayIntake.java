@@ -72,6 +72,11 @@ public final class RelayIntake {
             this.claims = claims;
         }
 
+        /** Returns the id of the node that relays it, or -1 if that node runs release 0.6.0. */
+        public int relayNodeId() {
+            return header.nodeId();
+        }
+
         /**
          * Hands a {@linkplain #prepare prepared} channel over. Must be called on its event loop,
          * with no write pending and no handler in its pipeline but a {@link TunnelTls}.

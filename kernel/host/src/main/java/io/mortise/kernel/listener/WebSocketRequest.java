@@ -17,6 +17,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.kernel.listener.ListenerSettings.WebSocket;
+import io.mortise.kernel.runtime.LogText;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -71,8 +72,7 @@ record WebSocketRequest(Channel channel, String target, HttpHeaders headers) {
                     channel,
                     FORBIDDEN,
                     "a page of the origin '%s' may not connect: name it in listeners.%s.websocket.origins"
-                            .formatted(
-                                    ConnectionCloseLog.printable(headers.get(ORIGIN)), listener));
+                            .formatted(LogText.printable(headers.get(ORIGIN)), listener));
         } else {
             return true;
         }

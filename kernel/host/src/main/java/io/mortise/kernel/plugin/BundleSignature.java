@@ -12,6 +12,8 @@ public final class BundleSignature {
     /** The length of an Ed25519 signature. */
     public static final int BYTES = 64;
 
+    private static final int BASE64_DIGITS = Math.ceilDiv(BYTES * Byte.SIZE, 6);
+
     private BundleSignature() {}
 
     /**
@@ -20,8 +22,12 @@ public final class BundleSignature {
      * @throws RefusedException if the text does not encode 64 bytes
      */
     public static byte[] parse(String text) {
-        // An unescaped '+' in a URL query arrives as a space.
-        String plain = text.strip().replaceAll("[\r\n\t]", "").replace(' ', '+');
+        // An unescaped '+' in a URL query arrives as a space, so a leading space may be a digit.
+        // The last digit is never '+'.
+        String line = text.stripTrailing().replaceAll("[\r\n\t]", "");
+        int leadingSpaces = line.length() - line.stripLeading().length();
+        int surplus = line.replace("=", "").length() - BASE64_DIGITS;
+        String plain = line.substring(Math.clamp(surplus, 0, leadingSpaces)).replace(' ', '+');
         try {
             byte[] bytes = Base64.getDecoder().decode(plain.replace('-', '+').replace('_', '/'));
             if (bytes.length == BYTES) {

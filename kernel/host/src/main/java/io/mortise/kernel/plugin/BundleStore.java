@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.plugin;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
@@ -57,6 +59,9 @@ public final class BundleStore implements AutoCloseable {
     private final OsgiFramework space;
     private final AtomicLong uploads;
 
+    /** The bundle that the active node of a cluster is about to install, or null. */
+    private volatile @Nullable PluginEntry staged;
+
     /** The ids of the plugins that are present without having been installed. */
     private final Set<String> delivered = ConcurrentHashMap.newKeySet();
 
@@ -92,6 +97,10 @@ public final class BundleStore implements AutoCloseable {
         this.uploads = new AtomicLong(seed);
         data.createDirectories(DIRECTORY);
         dropLeftovers();
+    }
+
+    PluginCatalog catalog() {
+        return catalog;
     }
 
     SystemExports exports() {
@@ -179,7 +188,7 @@ public final class BundleStore implements AutoCloseable {
                 entry == null || entry.hash().isEmpty()
                         ? List.of(loaded)
                         : List.of(loaded, entry.version());
-        // In a cluster, operators copy optional bundles to the standard ones.
+        // Operators may copy optional bundles to the standard ones.
         String available =
                 Stream.concat(
                                 Stream.ofNullable(standard.get(id)),
@@ -246,6 +255,9 @@ public final class BundleStore implements AutoCloseable {
                 position += count;
             }
             file.force();
+        } catch (IOException | RuntimeException failed) {
+            data.delete(name);
+            throw failed;
         }
         return new BundleFile(data, data.root(), name);
     }
@@ -272,12 +284,21 @@ public final class BundleStore implements AutoCloseable {
     StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin)
             throws IOException {
         String hash = received.hash();
-        String number = received.name().replaceAll("[^0-9]", "");
-        String name = "%s/%s-%s.jar".formatted(DIRECTORY, stem(descriptor, hash), number);
-        BundleFile kept = received.renamed(name);
-        data.forceDirectory(DIRECTORY);
+        BundleFile kept = rename(received, stem(descriptor, hash));
         boolean pinned = !received.shortName().startsWith(UPLOAD_BY_ID);
         return new StoredBundle(new VerifiedBundle(kept, origin), descriptor, hash, pinned);
+    }
+
+    /** Durably renames a bundle that was fetched from another node to its final name. */
+    BundleFile keep(BundleFile received, PluginEntry entry) throws IOException {
+        return rename(received, stem(entry.id(), entry.version(), entry.hash()));
+    }
+
+    private BundleFile rename(BundleFile received, String stem) throws IOException {
+        String number = received.name().replaceAll("[^0-9]", "");
+        BundleFile kept = received.renamed("%s/%s-%s.jar".formatted(DIRECTORY, stem, number));
+        data.forceDirectory(DIRECTORY);
+        return kept;
     }
 
     /** A bundle below data/plugins. */
@@ -295,16 +316,81 @@ public final class BundleStore implements AutoCloseable {
      * @throws RefusedException if the metadata change fails
      */
     void adopt(StoredBundle kept) {
-        boolean stopped = catalog.wanted(kept.descriptor().id()) == DesiredState.STOPPED;
-        catalog.put(
-                new PluginEntry(
-                        kept.descriptor().id(),
-                        kept.descriptor().kind().text(),
-                        kept.descriptor().version(),
-                        kept.hash(),
-                        stopped ? DesiredState.STOPPED : DesiredState.ACTIVE,
-                        kept.pinned()));
+        catalog.put(entry(kept));
         replaced.remove(kept.descriptor().id());
+    }
+
+    PluginEntry entry(StoredBundle kept) {
+        boolean stopped = catalog.wanted(kept.descriptor().id()) == DesiredState.STOPPED;
+        return new PluginEntry(
+                kept.descriptor().id(),
+                kept.descriptor().kind().text(),
+                kept.descriptor().version(),
+                kept.hash(),
+                stopped ? DesiredState.STOPPED : DesiredState.ACTIVE,
+                kept.pinned());
+    }
+
+    /** Keeps the file of one entry that is not committed yet. */
+    void spare(PluginEntry entry) {
+        staged = entry;
+    }
+
+    private List<PluginEntry> neededEntries() {
+        return Stream.concat(catalog.entries().stream(), Stream.ofNullable(staged)).toList();
+    }
+
+    private List<BundleFile> filesOf(PluginEntry entry) throws IOException {
+        return bundles().stream().filter(it -> isOf(entry, it)).sorted().map(this::bundle).toList();
+    }
+
+    /** Returns the newest file of an installed or staged bundle without verifying it, or null. */
+    @Nullable BundleFile fileWith(String hash) throws IOException {
+        for (PluginEntry entry : neededEntries()) {
+            List<BundleFile> files = entry.hash().equals(hash) ? filesOf(entry) : List.of();
+            if (!files.isEmpty()) {
+                return files.getLast();
+            }
+        }
+        return null;
+    }
+
+    /** Returns true if an entry needs no file, or a file has its hash. */
+    boolean isIntact(PluginEntry entry) throws IOException {
+        for (BundleFile file : filesOf(entry)) {
+            if (file.hash().equals(entry.hash())) {
+                return true;
+            }
+        }
+        return entry.hash().isEmpty();
+    }
+
+    /** Returns the bundle that would run for an entry, or throws a {@link RefusedException}. */
+    VerifiedBundle verified(PluginEntry entry) throws IOException {
+        Map<String, VerifiedBundle> found = new TreeMap<>();
+        String fault = find(entry, found);
+        if (fault != null) {
+            throw new RefusedException(Reason.INVALID_REQUEST, fault);
+        }
+        return requireNonNull(found.get(entry.id()));
+    }
+
+    /**
+     * Like {@link #units}, for one plugin whose entry has changed. Returns null if it is not
+     * installed.
+     */
+    @Nullable PluginUnit unit(String id, @Nullable PluginEntry entry) throws IOException {
+        Map<String, VerifiedBundle> wanted = new TreeMap<>(standard);
+        List<PluginUnit> absent = new ArrayList<>();
+        replaced.remove(id);
+        if (entry != null) {
+            if (entry.equals(staged)) {
+                staged = null;
+            }
+            override(entry, wanted, absent);
+        }
+        VerifiedBundle bundle = wanted.get(id);
+        return bundle != null ? space.install(bundle) : absent.stream().findFirst().orElse(null);
     }
 
     /**
@@ -340,15 +426,15 @@ public final class BundleStore implements AutoCloseable {
     }
 
     /**
-     * Deletes unused bundles. Call it only directly after a committed change, because a node with
-     * stale metadata would delete bundles that were installed since.
+     * Deletes unused bundles. Call it only while the metadata is current, because a node with stale
+     * metadata would delete bundles that were installed since.
      */
     void deleteUnusedBundles() {
         try {
             List<String> names = bundles();
             var unused =
                     new ArrayList<>(names.stream().filter(it -> !space.holds(bundle(it))).toList());
-            for (PluginEntry entry : catalog.entries()) {
+            for (PluginEntry entry : neededEntries()) {
                 List<String> counting = names.stream().filter(it -> isOf(entry, it)).toList();
                 if (unused.containsAll(counting)) {
                     unused.removeAll(counting); // It is used from the next start on.

@@ -9,12 +9,12 @@ import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginRemoved;
 import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.RefusedException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.CompletionException;
 
 /**
  * The desired state of the plugins, as stored in the metadata. Thread-safe. Changes block until
@@ -75,15 +75,10 @@ final class PluginCatalog {
     }
 
     private void commit(MetadataRecord record) {
-        try {
-            metadata.change(image -> new Change<>(List.of(record), true))
-                    .toCompletableFuture()
-                    .join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof RefusedException refused) {
-                throw refused;
-            }
-            throw failed;
-        }
+        Stages.join(metadata.change(image -> new Change<>(List.of(record), true)));
+    }
+
+    long version() {
+        return metadata.image().version();
     }
 }

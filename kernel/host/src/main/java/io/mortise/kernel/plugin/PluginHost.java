@@ -4,6 +4,7 @@ package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.config.NearestName;
 import io.mortise.kernel.config.PluginSection;
+import io.mortise.kernel.metadata.PluginEntry;
 import io.mortise.kernel.metadata.PluginEntry.DesiredState;
 import io.mortise.kernel.plugin.BundleStore.StoredBundle;
 import io.mortise.kernel.plugin.PluginDescriptor.Upgrade;
@@ -52,7 +53,9 @@ public final class PluginHost implements AutoCloseable {
     /** Serializes installs, upgrades and uninstalls. */
     private final ReentrantLock changing = new ReentrantLock();
 
-    private volatile boolean inCluster;
+    /** Null on a single node. */
+    private volatile @Nullable MemberBundles member;
+
     private volatile boolean drains = true;
 
     /**
@@ -84,32 +87,89 @@ public final class PluginHost implements AutoCloseable {
         activators.add(activator);
     }
 
-    /** Refuses the changes that would reach only this member of a cluster. */
-    public void restrictToCluster() {
-        inCluster = true;
+    /** Makes changes reach all members of a cluster. Call it after {@link #addBundles}. */
+    public void shareWith(BundlePeers peers) throws IOException {
+        member = new MemberBundles(this, store, peers);
     }
 
-    private void refuseBundleInCluster(BundleFile received) throws IOException {
-        if (inCluster) {
-            store.discard(received);
-            throw bundleChangeInCluster();
+    /** Returns the bundles of a cluster's member, or null on a single node. */
+    public @Nullable MemberBundles member() {
+        return member;
+    }
+
+    private StoredBundle keep(BundleFile received, PluginDescriptor descriptor, Origin origin)
+            throws IOException {
+        StoredBundle kept = store.keep(received, descriptor, origin);
+        if (member != null) {
+            member.distribute(kept);
+        }
+        return kept;
+    }
+
+    private PluginStatus changed(PluginStatus status) {
+        if (member != null) {
+            member.changed(status.id());
+        }
+        return status;
+    }
+
+    /** Returns why a plugin has no usable bundle, or null if it has one or is not installed. */
+    @Nullable String fault(String id) {
+        PluginSlot slot = slots.get(id);
+        return slot != null && slot.unit() instanceof AbsentUnit absent ? absent.fault() : null;
+    }
+
+    /** Throws a {@link RefusedException} if this node's SPI or settings do not fit a bundle. */
+    void requireRunnable(BundleStore.VerifiedBundle bundle) throws IOException {
+        requireNoFaults(bundle.file());
+        PluginDescriptor descriptor = bundle.contents().descriptor();
+        PluginSettingsValidator.check(descriptor, settings.apply(descriptor.id()));
+    }
+
+    private void requireNoFaults(BundleFile file) throws IOException {
+        List<String> faults = verification.faults(file);
+        if (!faults.isEmpty()) {
+            throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
         }
     }
 
-    private static RefusedException bundleChangeInCluster() {
-        return new RefusedException(
-                Reason.UNSUPPORTED,
-                "installing, upgrading and uninstalling plugins in a running cluster is not"
-                    + " supported yet; add or remove the jar in the directory 'plugins' of every"
-                    + " node, and restart the nodes one at a time");
+    /**
+     * Applies another node's installation, upgrade or removal. Only a storage plugin is started.
+     */
+    void follow(String id, @Nullable PluginEntry entry) throws IOException {
+        PluginSlot old = slots.get(id);
+        if (old != null
+                && entry != null
+                && !entry.hash().isEmpty()
+                && isEngineInCluster(old)
+                && old.status().state() == PluginState.ACTIVE) {
+            old.note("version " + entry.version() + " takes effect at restart");
+            return;
+        }
+        if (old != null) {
+            old.uninstall(true, () -> {});
+            slots.remove(id);
+        }
+        PluginUnit unit = store.unit(id, entry);
+        if (unit != null) {
+            PluginSlot slot = slot(unit);
+            slots.put(id, slot);
+            if (isEngineInCluster(slot) && slot.status().state() == PluginState.INSTALLED) {
+                startOrMarkFailed(slot);
+            }
+        }
+    }
+
+    private boolean isEngineInCluster(PluginSlot slot) {
+        return member != null && slot.descriptor().kind() == PluginKind.STORAGE;
     }
 
     private void refuseEngineChangeInCluster(PluginSlot slot) {
-        if (inCluster && slot.descriptor().kind() == PluginKind.STORAGE) {
+        if (isEngineInCluster(slot)) {
             throw new RefusedException(
                     Reason.UNSUPPORTED,
-                    "starting and stopping storage plugins in a running cluster is not supported"
-                            + " yet");
+                    "a storage plugin runs on all nodes of a cluster, and cannot be started or"
+                            + " stopped; install or uninstall it, or restart the node");
         }
     }
 
@@ -293,10 +353,9 @@ public final class PluginHost implements AutoCloseable {
 
     /** Installs and starts a bundle from {@link #receive}. */
     public PluginStatus install(BundleFile received) throws IOException {
-        refuseBundleInCluster(received);
         changing.lock();
         try {
-            return installNow(received);
+            return changed(installNow(received));
         } finally {
             changing.unlock();
         }
@@ -312,7 +371,7 @@ public final class PluginHost implements AutoCloseable {
                     Reason.RESOURCE_EXISTS,
                     "plugin '" + id + "' is installed already: use upgrade, or uninstall it first");
         }
-        StoredBundle kept = store.keep(received, descriptor, origin);
+        StoredBundle kept = keep(received, descriptor, origin);
         BundleUnit unit = store.load(kept);
         try {
             store.adopt(kept);
@@ -329,10 +388,9 @@ public final class PluginHost implements AutoCloseable {
 
     /** Replaces the installed version of a plugin with a bundle from {@link #receive}. */
     public PluginStatus upgrade(BundleFile received) throws IOException {
-        refuseBundleInCluster(received);
         changing.lock();
         try {
-            return upgradeNow(received);
+            return changed(upgradeNow(received));
         } finally {
             changing.unlock();
         }
@@ -354,9 +412,11 @@ public final class PluginHost implements AutoCloseable {
             store.discard(received);
             throw refused;
         }
-        StoredBundle kept = store.keep(received, next, origin);
+        StoredBundle kept = keep(received, next, origin);
         boolean later =
-                next.upgrade() == Upgrade.RESTART || slot.descriptor().upgrade() == Upgrade.RESTART;
+                isEngineInCluster(slot)
+                        || next.upgrade() == Upgrade.RESTART
+                        || slot.descriptor().upgrade() == Upgrade.RESTART;
         if (!later) {
             slot.upgrade(store.load(kept));
         }
@@ -416,16 +476,22 @@ public final class PluginHost implements AutoCloseable {
      *     without it
      */
     public PluginStatus uninstall(String id, boolean forced) {
-        if (inCluster) {
-            throw bundleChangeInCluster();
+        if (member != null) {
+            member.peers().requireSupport();
         }
         changing.lock();
         try {
             PluginSlot slot = slot(id);
+            if (isEngineInCluster(slot)) {
+                slot.refuseInUse(
+                        activators.needs(slot.descriptor(), true),
+                        "uninstalled",
+                        ", because no node of a cluster could continue without it");
+            }
             slot.uninstall(forced, () -> forget(slot.descriptor()));
             slots.remove(id);
             store.deleteUnusedBundles();
-            return slot.status();
+            return changed(slot.status());
         } finally {
             changing.unlock();
         }
@@ -447,6 +513,7 @@ public final class PluginHost implements AutoCloseable {
     /** Returns a message that names the plugin and why it is not running, or null if it is. */
     public @Nullable String absence(String id) {
         PluginSlot slot = slots.get(id);
+
         if (slot == null) {
             return "plugin "
                     + id
@@ -584,10 +651,7 @@ public final class PluginHost implements AutoCloseable {
     private BundleContents inspected(BundleFile received) throws IOException {
         try {
             BundleContents contents = received.contents();
-            List<String> faults = verification.faults(received);
-            if (!faults.isEmpty()) {
-                throw new RefusedException(Reason.INVALID_REQUEST, String.join("; ", faults));
-            }
+            requireNoFaults(received);
             return contents;
         } catch (RefusedException refused) {
             store.discard(received);

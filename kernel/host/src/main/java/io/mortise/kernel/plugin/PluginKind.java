@@ -7,6 +7,8 @@ import java.util.Locale;
 /** The kind of a plugin. Kinds are started in the order of these constants. */
 public enum PluginKind {
     STORAGE,
+    /** An object store, or the format of logs in it. */
+    REMOTE,
     AUTH,
     TRACING,
     CONNECTOR,

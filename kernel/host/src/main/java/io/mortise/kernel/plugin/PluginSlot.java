@@ -24,7 +24,7 @@ final class PluginSlot {
 
     private final PluginHost host;
     private final ReentrantLock lock = new ReentrantLock();
-    private PluginUnit unit;
+    private volatile PluginUnit unit;
     private volatile @Nullable PluginRun run;
     private volatile PluginStatus status;
     private LoaderLeaks.@Nullable Suspect leaked;
@@ -264,7 +264,7 @@ final class PluginSlot {
         return faults.isEmpty() ? null : String.join("; ", faults);
     }
 
-    private void refuseInUse(List<String> users, String what, String remedy) {
+    void refuseInUse(List<String> users, String what, String remedy) {
         if (!users.isEmpty()) {
             int more = users.size() - 10;
             throw new RefusedException(

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Finds the plugins in the bundle directories by reading their files, without a running broker. */
 public final class PresentPlugins {
@@ -52,6 +53,20 @@ public final class PresentPlugins {
         } catch (RefusedException noPlugin) {
             // Skipped here. A starting broker logs the invalid file and continues.
         }
+    }
+
+    /**
+     * Returns false if no plugin can hold the session index in this engine. A third party's plugin
+     * names its engine only when it runs, so any of them may.
+     */
+    public boolean mayHaveIndexEngine(String engine) {
+        Predicate<String> provides =
+                id ->
+                        id.equals("storage-rocksdb")
+                                ? engine.equals("rocksdb")
+                                : !id.equals("storage-segment") && !id.equals("storage-memory");
+        return byId.values().stream()
+                .anyMatch(it -> it.kind() == PluginKind.STORAGE && provides.test(it.id()));
     }
 
     /**

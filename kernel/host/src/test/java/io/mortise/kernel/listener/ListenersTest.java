@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -19,9 +20,11 @@ import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +88,45 @@ class ListenersTest {
                 assertThat(silent.getInputStream().read()).isEqualTo(-1);
                 assertThat(answer(speaking, "c")).isEqualTo("echo:c");
                 assertThat(metrics.count("mortise_listener_overdue_total")).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
+    void aRelayNamesAnActiveNodeThatDoesNotAnswer() throws Exception {
+        var silent =
+                new RelayTarget() {
+                    @Override
+                    public void connect(
+                            Channel channel, EventLoop loop, byte[] header, Callback callback) {
+                        var _ = loop.register(channel);
+                    }
+
+                    @Override
+                    public String toString() {
+                        return "node 2";
+                    }
+                };
+        var options = new ConnectionRelay.AdminOptions(new byte[0], why -> why.getBytes(UTF_8));
+        try (var plugin = plugin("admin");
+                var relay = new ConnectionRelay(0, listeners)) {
+            plugin.listen(new ListenerSpec("admin", 0, Detector.ANY, 5), accepted::add);
+            relay.relayTo(silent);
+            try (Socket socket = connect("admin")) {
+                socket.setSoTimeout(60_000);
+                Connection connection = accepted.take();
+                connection
+                        .channel()
+                        .eventLoop()
+                        .execute(
+                                () ->
+                                        relay.takeOver(
+                                                connection,
+                                                Unpooled.copiedBuffer("GET", UTF_8),
+                                                options));
+                assertThat(socket.getInputStream().readAllBytes())
+                        .asString()
+                        .isEqualTo("the active node 2 has not answered in time");
             }
         }
     }
@@ -450,7 +492,7 @@ class ListenersTest {
 
     private static ListenerSettings.Tls tls() throws IOException {
         var pem = new ListenerSettings.Pem(resource("certificate.pem"), resource("key.pem"), null);
-        return new ListenerSettings.Tls(() -> pem, false);
+        return new ListenerSettings.Tls(() -> pem, false, null);
     }
 
     private static String resource(String name) throws IOException {

@@ -56,7 +56,8 @@ class DescriptorParserTest {
             delimiter = '|',
             value = {
                 "\"echo\"|\"Echo!\"|has the id 'Echo!'",
-                "\"protocol\"|\"proto\"|has 'kind': 'proto'; it must be one of [storage, auth,",
+                "\"protocol\"|\"proto\"|has 'kind': 'proto'; it must be one of [storage, remote,"
+                        + " auth,",
                 "[0.1,0.2)|[0.1|gives spi.io.mortise.spi.protocol the range '[0.1', which is not a"
                         + " valid version range",
                 "\"provides\"|\"provide\"|has the unknown field 'provide'",

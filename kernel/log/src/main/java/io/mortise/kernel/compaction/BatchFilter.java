@@ -27,6 +27,9 @@ public final class BatchFilter {
     /** Indicates that no tombstone or marker is waiting for its delete horizon. */
     public static final long NO_HORIZON = -1;
 
+    /** A delete retention with which tombstones get no horizon and are never removed. */
+    public static final long KEEP_TOMBSTONES = -1;
+
     /** The result of filtering one batch. */
     public enum Outcome {
         /** The batch is kept unchanged. */
@@ -104,7 +107,7 @@ public final class BatchFilter {
         boolean control = BatchFormat.control(batch, index);
         boolean mayGo = trail.advanceAndCheckDiscardable(batch, index);
         long end = BatchFormat.nextOffset(batch, index);
-        emptyTransaction = control && mayGo && end <= terms.markersBelow();
+        emptyTransaction = control && mayGo && end <= terms.markersBelow() && !keepsTombstones();
         long horizon = BatchFormat.deleteHorizon(batch, index);
         boolean stays = end == terms.end() || terms.producers().holds(batch, index);
         if (BatchFormat.recordCount(batch, index) == 0) {
@@ -116,6 +119,10 @@ public final class BatchFilter {
             return stays ? emptied(batch, index) : Outcome.GONE;
         }
         return records(batch, index, control, horizon, stays);
+    }
+
+    private boolean keepsTombstones() {
+        return terms.deleteRetentionMillis() == KEEP_TOMBSTONES;
     }
 
     private Outcome emptied(ByteBuf batch, int index) {
@@ -140,7 +147,7 @@ public final class BatchFilter {
             if (kept.isEmpty()) {
                 return stays ? emptied(batch, index) : Outcome.GONE;
             }
-            boolean waits = tombstones || emptyTransaction;
+            boolean waits = (tombstones || emptyTransaction) && !keepsTombstones();
             long fresh =
                     waits && horizon < 0
                             ? terms.nowMillis() + terms.deleteRetentionMillis()
@@ -181,7 +188,7 @@ public final class BatchFilter {
             return false;
         }
         long last = keys.get(record.buffer(), record.keyIndex(), record.keyLength());
-        boolean waits = horizon < 0 || terms.nowMillis() < horizon;
+        boolean waits = horizon < 0 || keepsTombstones() || terms.nowMillis() < horizon;
         return record.offset() >= last && (record.valueLength() >= 0 || waits);
     }
 

@@ -52,7 +52,7 @@ public final class TransactionTracker {
      * @return true if its records can be discarded: it belongs to an aborted transaction, or it is
      *     the marker of a transaction with no remaining batches
      */
-    boolean advanceAndCheckDiscardable(ByteBuf batch, int index) {
+    public boolean advanceAndCheckDiscardable(ByteBuf batch, int index) {
         enter(BatchFormat.nextOffset(batch, index) - 1);
         if (BatchFormat.control(batch, index)) {
             return marker(batch, index);

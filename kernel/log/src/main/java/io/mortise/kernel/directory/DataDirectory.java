@@ -31,10 +31,19 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
      * new kind of record raises it, so that earlier releases refuse the data. Releases up to 0.5.0
      * wrote 1.
      */
-    public static final int FORMAT_VERSION = 3;
+    public static final int FORMAT_VERSION = 4;
+
+    /**
+     * The version of a log directory, and of a member's data directory until its cluster raises the
+     * feature level. Release 0.6.0 opens it, so that the upgrade of a node can be undone.
+     */
+    static final int INITIAL_MEMBER_VERSION = 3;
 
     /** The working folder of a restore. While it exists, the data directory is incomplete. */
     public static final String RESTORING = "restoring";
+
+    /** While this file exists, the data is neither a valid member's nor a single node's. */
+    public static final String RECOVERING = "recovering";
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK = "lock";
@@ -60,9 +69,8 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
 
     /**
      * Like {@link #open}, for a member of a cluster. The directory's cluster id then only ties its
-     * log directories to it, and the metadata has the id that clients see.
-     *
-     * @throws RefusedException also if a single node has used the directory
+     * log directories to it, and the metadata has the id that clients see. A single node's
+     * directory remains one until {@link #setMember}.
      */
     public static DataDirectory openAsMember(
             FileLayer files, String where, int nodeId, RandomGenerator random) throws IOException {
@@ -85,30 +93,54 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                             + " has not finished; if no restore is running, empty the directory and"
                             + " restore again");
         }
+        int version = member ? INITIAL_MEMBER_VERSION : FORMAT_VERSION;
         Registration lock = lock(files, where);
         try {
             DirectoryProperties properties = DirectoryProperties.read(files, where);
             if (properties == null) {
                 String fresh = clusterId == null ? newClusterId(random) : clusterId;
-                DirectoryProperties.write(files, member, fresh, nodeId, null);
+                DirectoryProperties.write(files, version, member, fresh, nodeId, null);
                 return new DataDirectory(files, fresh, nodeId, lock);
             }
             checkMembership(properties, where, member);
             String found = check(properties, where, nodeId, clusterId);
-            if (properties.version() < FORMAT_VERSION) {
-                DirectoryProperties.write(files, member, found, nodeId, null);
-                LOG.info(
-                        "Raised the format version of {} from {} to {}; earlier releases cannot"
-                                + " open it any more",
-                        where,
-                        properties.version(),
-                        FORMAT_VERSION);
-            }
-            return new DataDirectory(files, found, nodeId, lock);
+            var opened = new DataDirectory(files, found, nodeId, lock);
+            opened.raiseFormatVersion(properties.isOfMember() ? version : FORMAT_VERSION, where);
+            return opened;
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
         }
+    }
+
+    /**
+     * Makes earlier releases refuse this directory, unless it has that version already. May block.
+     *
+     * @param where the name of the directory in messages
+     */
+    public synchronized void raiseFormatVersion(int version, String where) throws IOException {
+        DirectoryProperties properties = DirectoryProperties.read(files, where);
+        if (properties != null && properties.version() < version) {
+            DirectoryProperties.write(
+                    files, version, properties.isOfMember(), clusterId, nodeId, null);
+            LOG.info(
+                    "Raised the format version of {} from {} to {}; earlier releases cannot open it"
+                            + " any more",
+                    where,
+                    properties.version(),
+                    version);
+        }
+    }
+
+    /** Returns true if a directory has been used by a member of a cluster. May block. */
+    public static boolean isOfMember(FileLayer files, String where) throws IOException {
+        DirectoryProperties properties = DirectoryProperties.read(files, where);
+        return properties != null && properties.isOfMember();
+    }
+
+    /** Makes this a member's directory or a single node's, durably. May block. */
+    public synchronized void setMember(boolean member) throws IOException {
+        DirectoryProperties.write(files, FORMAT_VERSION, member, clusterId, nodeId, null);
     }
 
     /**
@@ -123,6 +155,22 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
             id = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
         } while (id.startsWith("-"));
         return id;
+    }
+
+    /**
+     * Locks the directory of a broker node, which holds nothing that must last.
+     *
+     * @throws RefusedException if it is in use or has another node's data
+     */
+    public static Registration lockForBrokerNode(FileLayer files, String where) throws IOException {
+        if (DirectoryProperties.read(files, where) != null) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    where
+                            + " holds the data of a member or a single node; start a broker node"
+                            + " with an empty --data directory");
+        }
+        return lock(files, where);
     }
 
     private static Registration lock(FileLayer files, String where) {
@@ -147,15 +195,7 @@ public record DataDirectory(FileLayer files, String clusterId, int nodeId, Regis
                     where
                             + " belongs to a member of a cluster, but mortise.yaml has no section"
                             + " 'cluster'; add it again. To run a single node with this data,"
-                            + " restore a backup of the cluster");
-        }
-        if (!properties.isOfMember() && member) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    where
-                            + " holds the data of a single node, and turning it into a cluster is"
-                            + " not supported yet; start each member with an empty data directory,"
-                            + " or remove the section 'cluster' from mortise.yaml");
+                            + " see 'mortise cluster recover --help'");
         }
     }
 

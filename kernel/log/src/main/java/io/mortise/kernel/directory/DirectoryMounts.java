@@ -148,9 +148,10 @@ final class DirectoryMounts {
                     Reason.STORAGE_FAILED,
                     name
                             + " has no meta.properties: its contents are lost, or its disk is not"
-                            + " mounted. Mount the disk; if it is permanently lost, replace the"
-                            + " directory in logs.directories and delete the topics that it"
-                            + " stored");
+                            + " mounted. Mount the disk. If it is permanently lost, start a member"
+                            + " of a cluster with all its directories empty; on a single node,"
+                            + " replace the directory in logs.directories and delete the topics"
+                            + " that it stored");
         }
         if (!files.list("logs").isEmpty()) {
             throw new RefusedException(

@@ -87,6 +87,7 @@ final class DirectoryProperties {
     /** Writes the file. It is durable when this method returns. */
     static void write(
             FileLayer files,
+            int version,
             boolean member,
             String clusterId,
             int nodeId,
@@ -94,7 +95,7 @@ final class DirectoryProperties {
             throws IOException {
         String text =
                 "# Which data this is. Do not edit.\n"
-                        + (VERSION + "=" + DataDirectory.FORMAT_VERSION + "\n")
+                        + (VERSION + "=" + version + "\n")
                         + (member ? MEMBER + "=true\n" : "")
                         + (CLUSTER_ID + "=" + clusterId + "\n")
                         + (NODE_ID + "=" + nodeId + "\n")

@@ -68,7 +68,8 @@ public final class LogDirectoryIdentity {
     /** Assigns an id to a directory that has none. The id is durable when this method returns. */
     public String create(FileLayer files, RandomGenerator random) throws IOException {
         String id = DataDirectory.newClusterId(random);
-        DirectoryProperties.write(files, false, clusterId, nodeId, id);
+        DirectoryProperties.write(
+                files, DataDirectory.INITIAL_MEMBER_VERSION, false, clusterId, nodeId, id);
         return id;
     }
 }

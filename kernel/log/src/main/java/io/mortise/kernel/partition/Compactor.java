@@ -65,6 +65,10 @@ final class Compactor {
         };
     }
 
+    boolean isHeld() {
+        return holds.get() > 0;
+    }
+
     /** Compacts logs until none is due. Blocks. */
     void run() {
         // Bound the work: a log whose keys did not all fit is due again and can wait for the next

@@ -17,8 +17,12 @@ import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.OffsetOutOfRangeException;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /**
  * Reads a replica for a node that copies it. It reads only what the engine has forced, because the
@@ -33,6 +37,8 @@ public final class CopyReader {
      * @param offset see the method that returns it
      */
     public record Chunk(long rewrites, long offset, ByteBuffer bytes) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(CopyReader.class);
 
     private final LogStateMachine log;
     private final LogControl control;
@@ -51,17 +57,17 @@ public final class CopyReader {
     }
 
     /**
-     * Returns the log start offset, and the body of the state file. Producers and aborted
+     * Returns the local start offset, and the body of the state file. Producers and aborted
      * transactions cannot be recovered from a log that has been trimmed or compacted.
      */
     public Chunk readState() throws IOException {
         long before = deferRewrites();
         openLog();
-        long start = log.logStartOffset();
-        if (start > 0 && control.snapshotUpTo(start) < start) {
+        long start = log.localStartOffset();
+        if (start > 0 && control.snapshots().writeUpTo(start) < start) {
             throw busy("its state file is being written");
         }
-        PartitionState state = control.savedState();
+        PartitionState state = control.snapshots().read();
         return unchanged(
                 new Chunk(
                         before,
@@ -72,14 +78,16 @@ public final class CopyReader {
     /**
      * Returns batches, and the offset after them or after the gap that contains {@code offset}.
      *
+     * @param skipsDamage true to return a damaged range as a gap, because no other replica has it
      * @throws RefusedException with {@code OFFSET_OUT_OF_RANGE} if the offset has been deleted, and
      *     with {@code CORRUPT} if it is damaged
      */
-    public Chunk readBatches(long offset, long end, int maxBytes) throws IOException {
+    public Chunk readBatches(long offset, long end, int maxBytes, boolean skipsDamage)
+            throws IOException {
         long before = deferRewrites();
         LogStorage storage = openLog();
         long limit = Math.min(end, log.durableOffset());
-        if (offset < log.logStartOffset()) {
+        if (offset < log.localStartOffset()) {
             throw deleted(offset);
         }
         if (offset >= limit) {
@@ -95,7 +103,25 @@ public final class CopyReader {
             throw deleted(offset);
         } catch (CorruptLogException e) {
             context.damage().found(log.info().logId(), log.toString(), offset, e);
+            long next = context.damage().after(log.info().logId(), offset);
+            if (skipsDamage && next > offset) {
+                LOG.error(
+                        "{}: the offsets from {} to {} are damaged and exist on no other node, so"
+                                + " they are missing from the copy",
+                        log,
+                        offset,
+                        next - 1);
+                return unchanged(new Chunk(before, Math.min(next, limit), ByteBuffer.allocate(0)));
+            }
             throw new RefusedException(Reason.CORRUPT, log + " is damaged at offset " + offset);
+        } catch (IOException e) {
+            if (log.isOpen()
+                    && Objects.requireNonNull(context.replication())
+                            .readFailed(log.info().logId(), offset, e)) {
+                throw new RefusedException(
+                        Reason.CORRUPT, log + " is unreadable at offset " + offset);
+            }
+            throw e;
         }
     }
 
@@ -104,7 +130,8 @@ public final class CopyReader {
         if (storage == null || !log.isOpen()) {
             throw new RefusedException(Reason.BUSY, log.unavailable().message());
         }
-        if (storage.startOffset() > trimming.committedStart()) {
+        if (storage.startOffset()
+                > Math.max(trimming.committedStart(), log.info().remoteRoot().localStart())) {
             throw new RefusedException(Reason.CORRUPT, log + " has lost its oldest records");
         }
         return storage;

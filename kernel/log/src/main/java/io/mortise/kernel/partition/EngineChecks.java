@@ -15,6 +15,8 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.storage.CheckableStorage;
+import io.mortise.spi.storage.LogSlice;
+import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.StorageProblem;
 
 import org.slf4j.Logger;
@@ -31,6 +33,8 @@ final class EngineChecks {
 
     /** A report of damage disconnects the active node's clients, so the result goes out first. */
     private static final long REPORT_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int READ_BYTES = 1 << 20;
 
     private final PartitionContext context;
     private final HostedEngines engines;
@@ -66,8 +70,30 @@ final class EngineChecks {
         Replication replication = context.replication();
         if (replication != null) {
             context.scheduler().schedule(() -> report(problems, replication), REPORT_DELAY_NANOS);
+            if (!unchecked.isEmpty()) {
+                context.scheduler()
+                        .schedule(
+                                () -> kept.forEach(log -> reportIfUnreadable(log, replication)),
+                                REPORT_DELAY_NANOS);
+            }
         }
         return new EngineCheck(kept.size(), bytes, problems, unchecked);
+    }
+
+    /** An engine's check ends at an unreadable sector without naming its log. This finds it. */
+    private static void reportIfUnreadable(PartitionLog log, Replication replication) {
+        LogStorage storage = log.state().storage();
+        long end = log.state().durableOffset();
+        for (long offset = log.localStartOffset(); storage != null && offset < end; ) {
+            try (LogSlice slice = storage.read(offset, end, READ_BYTES)) {
+                offset = slice.nextOffset() > offset ? slice.nextOffset() : end;
+            } catch (IOException | RuntimeException e) {
+                if (log.state().isOpen()) {
+                    replication.readFailed(log.logId(), offset, e);
+                }
+                return;
+            }
+        }
     }
 
     /** Makes a cluster's member repair the damaged logs. */

@@ -6,7 +6,7 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.directory.Directories;
 import io.mortise.kernel.directory.LogDirectory;
 import io.mortise.kernel.partition.callback.CallbackDispatchers;
-import io.mortise.kernel.partition.core.CommitRule;
+import io.mortise.kernel.partition.core.CommitPolicy;
 import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.DamagedRanges;
 import io.mortise.kernel.partition.core.DiskGuard;
@@ -14,6 +14,7 @@ import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LocalCommitRule;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.PartitionMetrics;
+import io.mortise.kernel.partition.core.RemoteLogs;
 import io.mortise.kernel.partition.engine.EngineFinder;
 import io.mortise.kernel.partition.engine.HostedEngine;
 import io.mortise.kernel.partition.engine.HostedEngines;
@@ -152,7 +153,9 @@ public final class LogHost implements AutoCloseable {
                 metrics,
                 threads,
                 leadership,
-                replicas == null ? new LocalCommitRule() : (_, _, _, _) -> false,
+                replicas == null
+                        ? new CommitPolicy.Local(new LocalCommitRule())
+                        : new CommitPolicy.Replicated(),
                 replicas);
     }
 
@@ -165,7 +168,7 @@ public final class LogHost implements AutoCloseable {
             Metrics metrics,
             Consumer<EngineWriter> threads,
             LeadershipListener leadership,
-            CommitRule commitRule,
+            CommitPolicy commitPolicy,
             @Nullable Replicas replicas) {
         var memory = new RingMemory(options.ringBytes());
         this.context =
@@ -182,8 +185,9 @@ public final class LogHost implements AutoCloseable {
                         new DamagedRanges(
                                 metrics,
                                 replicas == null ? _ -> {} : replicas.replication()::damaged),
-                        commitRule,
+                        commitPolicy,
                         new AtomicReference<>(MemoryBudget.UNLIMITED),
+                        new AtomicReference<>(),
                         replicas == null ? null : replicas.replication());
         this.replicas = replicas;
         this.leadership = leadership;
@@ -300,6 +304,28 @@ public final class LogHost implements AutoCloseable {
         context.budget().set(budget);
     }
 
+    /** Connects the object store. Call it before a tiered log is opened. */
+    public void useRemote(RemoteLogs remote) {
+        context.remote().set(remote);
+    }
+
+    /** Returns the open logs that are tiered, or still have objects. */
+    public List<TieredLog> tieredLogs() {
+        return logs.values().stream()
+                .filter(
+                        log ->
+                                (log.info().isTiered()
+                                                || log.info().remoteRoot().manifest().hasObjects())
+                                        && log.state().isOpen())
+                .map(PartitionLog::tier)
+                .toList();
+    }
+
+    /** Returns true during {@link #freezeForBackup}. */
+    public boolean isFrozen() {
+        return compactor.isHeld();
+    }
+
     /** Suspends retention while the condition is false, because holds may still be missing. */
     public void retainOnlyWhen(BooleanSupplier condition) {
         holdsKnown = condition;
@@ -340,6 +366,11 @@ public final class LogHost implements AutoCloseable {
                 .map(DiskGuard::recentFailure)
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** Returns the writers of all running engines. */
+    public List<EngineWriter> writers() {
+        return engines.all().stream().map(HostedEngine::writer).toList();
     }
 
     private Stream<DiskGuard> disksInService() {
@@ -385,6 +416,15 @@ public final class LogHost implements AutoCloseable {
      * @throws RefusedException if the engine is not running or has no persistent key-value spaces
      */
     public KeyValueSpace openSpace(String engine, String name) throws IOException {
+        return requireSpaces(engine).openSpace(name);
+    }
+
+    /**
+     * Returns the persistent key-value spaces of an engine.
+     *
+     * @throws RefusedException if it is not running or has none
+     */
+    public KeyValueSpaces requireSpaces(String engine) {
         HostedEngine hosted = engines.primary(engine);
         if (hosted == null) {
             throw HostedEngines.absent(engine).asException();
@@ -396,7 +436,7 @@ public final class LogHost implements AutoCloseable {
                             + engine
                             + " keeps no ordered keys (it has no persistent key-value store)");
         }
-        return spaces.openSpace(name);
+        return spaces;
     }
 
     /** Returns the partitions that need an engine and therefore prevent its removal. */
@@ -657,6 +697,7 @@ public final class LogHost implements AutoCloseable {
                 if (replicas != null) {
                     log.trimming().deleteBelowStart();
                 }
+                log.tier().local().check();
                 if (!follows) {
                     log.trimming().retain(now); // only the leader knows the holds
                 }

@@ -56,6 +56,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     private final LogReads reads;
     private final LogCompaction compaction;
     private final RetentionHolds holds;
+    private final TieredLog tier;
     private final AdvanceListeners listeners = new AdvanceListeners(this);
     private final @Nullable Replica replica;
     private volatile @Nullable Runnable readWatcher;
@@ -77,6 +78,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         this.holds = trimming.holds();
         this.reads = new LogReads(state, context);
         this.compaction = new LogCompaction(state, control, trimming, context);
+        this.tier = new TieredLog(state, control, trimming, compaction, context);
         this.replica =
                 replicas == null ? null : new Replica(state, control, trimming, context, replicas);
     }
@@ -113,6 +115,17 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     }
 
     @Override
+    public long localStartOffset() {
+        return state.localStartOffset();
+    }
+
+    @Override
+    public long remoteEndOffset() {
+        long end = info.remoteRoot().end();
+        return end > logStartOffset() ? end : -1;
+    }
+
+    @Override
     public long highWatermark() {
         return state.highWatermark();
     }
@@ -124,8 +137,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     @Override
     public long sizeInBytes() {
-        LogStorage open = storage();
-        return open == null ? 0 : bytes(open);
+        return info.remoteRoot().manifest().bytes() + tier.unuploadedBytes();
     }
 
     @Override
@@ -133,7 +145,9 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         LogStorage open = storage();
         return open == null
                 ? -1
-                : open.extents().stream().mapToLong(LogExtent::maxTimestampMillis).max().orElse(-1);
+                : open.extents().stream()
+                        .mapToLong(LogExtent::maxTimestampMillis)
+                        .reduce(info.remoteRoot().manifest().maxTimestamp(), Math::max);
     }
 
     private static long bytes(LogStorage open) {
@@ -194,6 +208,10 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
     LogCompaction compaction() {
         return compaction;
+    }
+
+    TieredLog tier() {
+        return tier;
     }
 
     LogControl control() {
@@ -399,7 +417,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
         if (open == null || holds.pinsBelow(extent.endOffset())) {
             return false;
         }
-        long start = Math.max(extent.baseOffset(), logStartOffset());
+        long start = Math.max(extent.baseOffset(), localStartOffset());
         Replication replication = context.replication();
         if (replication == null) {
             ExtentThinning.run(trimming, open, start, extent.endOffset(), needed);
@@ -461,7 +479,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
         @Override
         public void snapshotDue() {
-            ForeignExecutors.on(context.scheduler()::execute, control::snapshot);
+            ForeignExecutors.on(context.scheduler()::execute, control.snapshots()::writeIfDue);
         }
 
         @Override
@@ -476,6 +494,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
 
         @Override
         public void leadershipWon() {
+            tier.local().leadershipWon();
             leadership.won(PartitionLog.this);
         }
 

@@ -53,7 +53,7 @@ final class ReplayBound {
         for (Backlog next : largest) {
             if (excess > 0 && next.bytes() > 0) {
                 next.log().state().requestSnapshot();
-                next.log().control().snapshot();
+                next.log().control().snapshots().writeIfDue();
                 excess -= next.bytes();
             }
         }

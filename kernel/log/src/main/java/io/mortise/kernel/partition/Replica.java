@@ -6,6 +6,8 @@ package io.mortise.kernel.partition;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.Replication.Range;
+import io.mortise.kernel.partition.engine.GenerationChain;
+import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.lifecycle.CopyWriter;
 import io.mortise.kernel.partition.lifecycle.LogControl;
 import io.mortise.kernel.partition.retention.LogTrimming;
@@ -21,7 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * This node's copy of a partition, as the cluster's replication uses it. One thread at a time
- * proposes, and one at a time applies. Only {@link #openForCopy} blocks.
+ * proposes, and one at a time applies. Only {@link #openForCopy} and {@link #deleteBelowStart}
+ * block.
  */
 public final class Replica {
     private final LogStateMachine log;
@@ -58,9 +61,26 @@ public final class Replica {
         return log.isOpen() ? null : log.unavailable().message();
     }
 
+    /** Returns true if the log's engine runs, but has failed to open it. */
+    public boolean hasFailedToOpen() {
+        return !log.isOpen() && control.hasFailedToOpen();
+    }
+
     /** Returns the offsets that are committed and not deleted. */
     public Range committed() {
         return new Range(trimming.committedStart(), log.highWatermark());
+    }
+
+    /**
+     * Has the other members delete the records of a log in memory that this leader lost at its last
+     * restart. No client can read them, and retention here would never free their memory.
+     */
+    public void releaseLostRecords() {
+        if (log.storage() instanceof GenerationChain chain
+                && Generations.isNonPersistent(chain.active().engine())
+                && log.logStartOffset() > trimming.committedStart()) {
+            replicas.replication().proposeStart(id(), log.logStartOffset());
+        }
     }
 
     /** Returns the offset below which this node's engine has forced all records. */
@@ -110,6 +130,11 @@ public final class Replica {
         }
         trimming.applyStart(offset);
         return true;
+    }
+
+    /** Has the engine delete the records below the checkpointed start offset now. */
+    public void deleteBelowStart() {
+        trimming.deleteBelowStart();
     }
 
     /** Applies a committed thinning. Returns false if the log is not open yet. */

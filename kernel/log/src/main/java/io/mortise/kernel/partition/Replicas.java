@@ -10,7 +10,9 @@ import io.mortise.spi.TopicId;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -88,5 +90,12 @@ public final class Replicas {
      */
     public @Nullable Replica pollUnproposed() {
         return unproposed.poll();
+    }
+
+    /** Describes why committed entries wait for the logs. */
+    public String describeStall() {
+        List<String> causes =
+                all().stream().map(Replica::unavailable).filter(Objects::nonNull).limit(3).toList();
+        return causes.isEmpty() ? "a disk does not complete its writes" : String.join("; ", causes);
     }
 }

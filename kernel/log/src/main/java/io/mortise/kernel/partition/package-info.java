@@ -5,10 +5,11 @@
  * engine, producer state, leader epochs, reads, retention, compaction, and the host that opens and
  * closes logs. The design is described in docs/internals/log.md.
  *
- * <p>Imports {@code directory}, {@code partition.callback}, {@code partition.compaction}, {@code
- * partition.core}, {@code partition.engine}, {@code partition.file}, {@code partition.lifecycle},
- * {@code partition.producer}, {@code partition.read}, {@code partition.retention}, {@code
- * partition.ring}, {@code partition.settings}, {@code record}, {@code runtime}.
+ * <p>Imports {@code compaction}, {@code directory}, {@code partition.callback}, {@code
+ * partition.compaction}, {@code partition.core}, {@code partition.engine}, {@code partition.file},
+ * {@code partition.lifecycle}, {@code partition.producer}, {@code partition.read}, {@code
+ * partition.retention}, {@code partition.ring}, {@code partition.settings}, {@code record}, {@code
+ * runtime}, {@code tier}.
  *
  * <ul>
  *   <li>Offsets are assigned once, in order and without gaps, and a refused append consumes none

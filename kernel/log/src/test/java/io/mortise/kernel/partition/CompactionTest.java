@@ -158,6 +158,14 @@ final class CompactionTest {
     }
 
     @Test
+    void growingBatchCountsNoCompactedBytes() {
+        append("a=");
+        later();
+        assertThat(world.metrics.count("mortise_partition_compactions_total")).isEqualTo(1);
+        assertThat(world.metrics.count("mortise_partition_compacted_bytes_total")).isZero();
+    }
+
+    @Test
     void readersStartInsideOfGaps() {
         for (int i = 0; i < 20; i++) {
             append("a=" + i);
@@ -282,7 +290,7 @@ final class CompactionTest {
     void aProducerIsKnownThoughItsNewestBatchWasNotWritten() {
         world.append(log, by(9, 0, 0, "a=1"));
         append("a=2");
-        assertThat(log.control().snapshotUpTo(2)).isEqualTo(2);
+        assertThat(log.control().snapshots().writeUpTo(2)).isEqualTo(2);
         world.append(log, by(9, 1, 0, "b=1"));
         world.scheduler.advanceNanos(16 * SECOND); // the writer has no turn
         world.scheduler.runReady();

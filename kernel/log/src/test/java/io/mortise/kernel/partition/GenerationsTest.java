@@ -201,9 +201,11 @@ final class GenerationsTest {
     /** No transition of a single node lowers the high watermark below written records. */
     private static void lowerHighWatermark(PartitionLog log, long offset) {
         try {
-            var highWatermark = LogStateMachine.class.getDeclaredField("highWatermark");
+            var offsets = LogStateMachine.class.getDeclaredField("offsets");
+            offsets.setAccessible(true);
+            var highWatermark = offsets.getType().getDeclaredField("highWatermark");
             highWatermark.setAccessible(true);
-            highWatermark.setLong(log.state(), offset);
+            highWatermark.setLong(offsets.get(log.state()), offset);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(e.getMessage(), e);
         }

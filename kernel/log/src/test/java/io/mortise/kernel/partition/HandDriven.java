@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition;
 
 import io.mortise.kernel.directory.Directories;
+import io.mortise.kernel.partition.core.CommitPolicy;
 import io.mortise.kernel.partition.core.CommitRule;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LocalCommitRule;
@@ -59,7 +60,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
     @Nullable EngineWriter writer;
     @Nullable Registration registration;
     private final PartitionOptions options;
-    private final CommitRule commitRule;
+    private final CommitPolicy commitPolicy;
     private final @Nullable Replication replication;
     private final List<PartitionLog> opened = new ArrayList<>();
 
@@ -86,7 +87,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
             EngineUnderTest under,
             VolatileFileLayer files,
             CommitRule commitRule) {
-        this(options, under, files, commitRule, null);
+        this(options, under, files, new CommitPolicy.Local(commitRule), null);
     }
 
     /** Creates the host of a cluster's member. */
@@ -95,7 +96,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
                 options,
                 new MemoryEngine(),
                 new VolatileFileLayer(),
-                (_, _, _, _) -> false,
+                new CommitPolicy.Replicated(),
                 replication);
     }
 
@@ -103,11 +104,11 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
             PartitionOptions options,
             EngineUnderTest under,
             VolatileFileLayer files,
-            CommitRule commitRule,
+            CommitPolicy commitPolicy,
             @Nullable Replication replication) {
         this.replication = replication;
         this.options = options;
-        this.commitRule = commitRule;
+        this.commitPolicy = commitPolicy;
         this.under = under;
         this.engine = under instanceof MemoryEngine it ? it : new MemoryEngine();
         this.files = files;
@@ -124,7 +125,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
                 metrics,
                 this::made,
                 this,
-                commitRule,
+                commitPolicy,
                 replication == null ? null : new Replicas(replication));
     }
 
@@ -214,7 +215,7 @@ final class HandDriven implements LeadershipListener, AutoCloseable {
 
     /** Commits what is late, unless the test does that. */
     boolean commitLate() {
-        return commitRule instanceof LateCommitRule late && late.commitAll();
+        return commitPolicy instanceof CommitPolicy.Local(LateCommitRule late) && late.commitAll();
     }
 
     /** One round of the writer. */

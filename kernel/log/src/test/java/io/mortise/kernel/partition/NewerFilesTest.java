@@ -5,8 +5,8 @@ package io.mortise.kernel.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.compaction.CompactionPoint;
 import io.mortise.kernel.directory.SmallFile;
-import io.mortise.kernel.partition.compaction.CompactionPoint;
 import io.mortise.kernel.partition.file.EpochFloor;
 import io.mortise.kernel.partition.lifecycle.StateFile;
 import io.mortise.spi.runtime.FileLayer.OpenMode;

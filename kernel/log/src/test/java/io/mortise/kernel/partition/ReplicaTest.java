@@ -12,6 +12,7 @@ import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.Replication;
 import io.mortise.kernel.partition.producer.PartitionState;
 import io.mortise.kernel.partition.settings.PartitionOptions;
+import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.FetchedBatches;
@@ -35,6 +36,7 @@ final class ReplicaTest {
     private static final class Node implements Replication {
         final HandDriven world = new HandDriven(PartitionOptions.defaults(), this).withEngine();
         final List<String> failures = new ArrayList<>();
+        final List<Long> proposedStarts = new ArrayList<>();
         long term = NO_TERM;
         Range checkpointed = Range.EMPTY;
         PartitionLog log;
@@ -74,6 +76,24 @@ final class ReplicaTest {
         }
 
         @Override
+        public @Nullable String fullEngine(String engine) {
+            return null;
+        }
+
+        @Override
+        public void writeFailed(LogId id) {}
+
+        @Override
+        public boolean isSuspect(LogId id) {
+            return false;
+        }
+
+        @Override
+        public boolean isSuspended(LogId id) {
+            return false;
+        }
+
+        @Override
         public long term() {
             return term;
         }
@@ -103,6 +123,7 @@ final class ReplicaTest {
 
         @Override
         public CompletionStage<Void> proposeStart(LogId id, long offset) {
+            proposedStarts.add(offset);
             return new CompletableFuture<>();
         }
 
@@ -250,5 +271,38 @@ final class ReplicaTest {
         assertThatThrownBy(state::closed)
                 .hasMessageContaining("cannot change from LEADING to DOWN");
         assertThat(state.leaderEpoch()).isEqualTo(4);
+    }
+
+    @Test
+    void aFailedThinningIsRepeated() {
+        for (String value : List.of("a", "b", "c", "d")) {
+            follower.apply(leader.propose(Batches.of(value)));
+        }
+        follower.world.settle();
+        follower.world.engine.failNext(MemoryEngine.Failure.REPLACE, 1);
+
+        follower.replica().applyThinning(new Replication.Range(0, 4), new long[] {3});
+        for (int second = 0; second < 5; second++) {
+            follower.world.scheduler.advanceNanos(TimeUnit.SECONDS.toNanos(1));
+            follower.world.settle();
+        }
+
+        follower.crash();
+        assertThat(follower.world.read(follower.log, 0, Visibility.COMMITTED)).containsExactly(3L);
+    }
+
+    @Test
+    void aLeaderReleasesTheRecordsInMemoryThatItLostAtItsRestart() {
+        leader.checkpointed = new Replication.Range(2, 7);
+        leader.world.with(MemoryEngine.forgetting("volatile"));
+        PartitionLog inMemory =
+                leader.world.open(
+                        1,
+                        new FakeTopic().with("storage.engine", "volatile").with(Durability.MEMORY));
+
+        requireNonNull(inMemory.replica()).releaseLostRecords();
+        leader.replica().releaseLostRecords();
+
+        assertThat(leader.proposedStarts).containsExactly(7L);
     }
 }

@@ -209,7 +209,7 @@ final class TransactionTest {
         write(4, 0, 0, "a");
         write(5, 0, 0, "b");
         world.settle();
-        assertThat(log.control().snapshotUpTo(2)).isEqualTo(2);
+        assertThat(log.control().snapshots().writeUpTo(2)).isEqualTo(2);
         end(4, 0, true);
         world.append(log, Batches.of("c"));
         write(5, 0, 1, "d");

@@ -28,6 +28,7 @@ import java.util.Map;
  * @param stateIndexWhere the file and line of {@code stateIndex}, for error messages
  * @param cluster the cluster that this node belongs to, or null for a single node
  * @param clients the supervision of MQTT clients
+ * @param remoteStorage the object store
  */
 public record BrokerConfig(
         int nodeId,
@@ -47,13 +48,56 @@ public record BrokerConfig(
         String stateIndex,
         String stateIndexWhere,
         @Nullable ClusterConfig cluster,
-        ClientsConfig clients) {
+        ClientsConfig clients,
+        RemoteStorageConfig remoteStorage) {
     /** The value of {@code state.index} that keeps everything on the heap. */
     public static final String IN_MEMORY = "memory";
 
     public BrokerConfig {
         listeners = Map.copyOf(listeners);
         plugins = Map.copyOf(plugins);
+    }
+
+    /** Creates the configuration of a node without an object store. */
+    public BrokerConfig(
+            int nodeId,
+            int eventLoops,
+            Map<String, ListenerConfig> listeners,
+            TopicPolicy topics,
+            HeldMessagesConfig heldMessages,
+            LogsConfig logs,
+            Map<String, PluginSection> plugins,
+            ConnectorsConfig connectors,
+            MonitoringConfig monitoring,
+            MetadataConfig metadata,
+            boolean anonymous,
+            String anonymousWhere,
+            UsersFileMode usersFileMode,
+            boolean requireSignedPlugins,
+            String stateIndex,
+            String stateIndexWhere,
+            @Nullable ClusterConfig cluster,
+            ClientsConfig clients) {
+        this(
+                nodeId,
+                eventLoops,
+                listeners,
+                topics,
+                heldMessages,
+                logs,
+                plugins,
+                connectors,
+                monitoring,
+                metadata,
+                anonymous,
+                anonymousWhere,
+                usersFileMode,
+                requireSignedPlugins,
+                stateIndex,
+                stateIndexWhere,
+                cluster,
+                clients,
+                RemoteStorageConfig.NONE);
     }
 
     /** Creates the configuration of a node that belongs to no cluster. */
@@ -148,8 +192,8 @@ public record BrokerConfig(
     }
 
     /**
-     * Returns a copy for a second broker on the same machine, with free ports, without a cluster
-     * and with users.yaml in additive mode.
+     * Returns a copy for a second broker on the same machine, with free ports, without a cluster or
+     * an object store, and with users.yaml in additive mode.
      */
     public BrokerConfig onFreePorts() {
         var free = new HashMap<String, ListenerConfig>();

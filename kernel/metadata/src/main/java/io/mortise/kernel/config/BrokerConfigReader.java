@@ -50,7 +50,7 @@ public final class BrokerConfigReader {
 
     private BrokerConfig read(Section root) throws ConfigException {
         int nodeId = root.integer("nodeId", 0, 0, Integer.MAX_VALUE);
-        roles(root);
+        boolean brokerNode = isBrokerNode(root);
         int cores = Runtime.getRuntime().availableProcessors();
         int eventLoops = root.integer("eventLoops", Math.min(2, cores), 1, 1_024);
         Map<String, ListenerConfig> listeners =
@@ -71,10 +71,21 @@ public final class BrokerConfigReader {
         security.done();
         Section metadataSection = root.section("metadata");
         Carrier carrier = metadataSection.choice("carrier", Carrier.class, Carrier.LOCAL);
+        var clusterReader = new ClusterReader(root.section("cluster"));
         ClusterConfig cluster =
-                new ClusterReader(root.section("cluster"))
-                        .read(nodeId, carrier, listeners.values());
+                brokerNode
+                        ? clusterReader.readBrokerNode()
+                        : clusterReader.read(nodeId, carrier, listeners.values());
         MetadataConfig metadata = metadata(metadataSection, carrier, nodeId);
+        RemoteStorageConfig remote =
+                RemoteStorageConfig.read(root.section("remoteStorage"), metadata, topics);
+        if (remote.store() != null) {
+            // An optional plugin runs only with settings.
+            plugins.merge(
+                    "storage-tiered",
+                    new PluginSection(Map.of("cacheBytes", "1GB"), root.where("remoteStorage")),
+                    (given, implied) -> given.settings().isEmpty() ? implied : given);
+        }
         Section state = root.section("state");
         String index = state.text("index", BrokerConfig.IN_MEMORY);
         String indexWhere = where(state, "index", "state.index");
@@ -98,20 +109,28 @@ public final class BrokerConfigReader {
                 index,
                 indexWhere,
                 cluster,
-                clients);
+                clients,
+                remote);
     }
 
-    private void roles(Section root) throws ConfigException {
+    private boolean isBrokerNode(Section root) throws ConfigException {
         Set<String> roles = new TreeSet<>(root.list("roles", ROLES));
-        if (!roles.equals(new TreeSet<>(ROLES))) {
+        boolean brokerNode = roles.equals(Set.of("broker"));
+        if (!brokerNode && !roles.equals(new TreeSet<>(ROLES))) {
             throw root.fault(
                     "roles",
                     "value "
                             + roles
                             + " is not allowed; allowed: "
                             + ROLES
-                            + " (nodes with fewer roles are not supported yet)");
+                            + " or [broker] (the roles journal and meta cannot run apart)");
         }
+        if (brokerNode && root.integer("nodeId", 0, 0, Integer.MAX_VALUE) != 0) {
+            throw root.fault(
+                    "nodeId",
+                    "must not be set on a broker node, which gets its id from the cluster");
+        }
+        return brokerNode;
     }
 
     private static TopicPolicy topics(Section section) throws ConfigException {

@@ -12,22 +12,53 @@ import java.util.List;
 /**
  * The section {@code cluster} of mortise.yaml.
  *
- * @param peers all nodes, including this one, sorted by id. A peer's port carries Raft traffic, and
- *     the peer link uses the next one. An IPv6 address has no brackets.
+ * @param peers the nodes that found the cluster or through which this one finds it, and this one,
+ *     sorted by id. A peer's port carries Raft traffic, and the peer link uses the next one. An
+ *     IPv6 address has no brackets.
  * @param key the path of the key file, absolute or relative to the configuration directory; null if
  *     the nodes communicate without TLS, which is allowed only on loopback
  * @param electionTimeoutMillis the minimum election timeout; the maximum is twice as long
  * @param maxRaftLogBytes the size up to which the Raft log keeps entries for a node that lacks them
  * @param copyBytesPerSecond the rate at which this node copies logs from another one
+ * @param brokerTimeoutSeconds the silence after which a broker node loses its lease
+ * @param brokerNode true if this node has only the role {@code broker}. {@code peers} are then the
+ *     members of {@code cluster.meta}
  */
 public record ClusterConfig(
         List<Peer> peers,
         @Nullable String key,
         int electionTimeoutMillis,
         long maxRaftLogBytes,
-        long copyBytesPerSecond) {
+        long copyBytesPerSecond,
+        int brokerTimeoutSeconds,
+        boolean brokerNode) {
+    public static final int MAX_MEMBERS = 7;
+    static final int BROKER_TIMEOUT_SECONDS = 10;
+
     public ClusterConfig {
         peers = peers.stream().sorted(Comparator.comparingInt(Peer::id)).toList();
+    }
+
+    /** Creates the configuration of a member with the default lease of broker nodes. */
+    public ClusterConfig(
+            List<Peer> peers,
+            @Nullable String key,
+            int electionTimeoutMillis,
+            long maxRaftLogBytes,
+            long copyBytesPerSecond) {
+        this(
+                peers,
+                key,
+                electionTimeoutMillis,
+                maxRaftLogBytes,
+                copyBytesPerSecond,
+                BROKER_TIMEOUT_SECONDS,
+                false);
+    }
+
+    /** Returns the configuration of a broker node. */
+    public static ClusterConfig ofBrokerNode(List<Peer> members, @Nullable String key) {
+        return new ClusterConfig(members, key, 0, 0, 0, 0, true);
     }
 
     /** Formats an address as {@code host:port}, with an IPv6 address in brackets. */

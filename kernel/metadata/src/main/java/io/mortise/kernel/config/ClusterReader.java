@@ -28,6 +28,7 @@ final class ClusterReader {
     private static final int MAX_PORT = 65_534;
 
     private final Section section;
+    private String listKey = "peers";
 
     ClusterReader(Section section) {
         this.section = section;
@@ -39,8 +40,13 @@ final class ClusterReader {
         if (section.keys().isEmpty()) {
             return null;
         }
+        if (section.has("meta")) {
+            throw section.fault(
+                    "meta", "is for a node with 'roles: [broker]'; a member lists 'peers'");
+        }
         section.only(
                 "peers",
+                "brokerTimeoutSeconds",
                 "preview",
                 "key",
                 "electionTimeoutMillis",
@@ -63,7 +69,31 @@ final class ClusterReader {
                 key == null ? null : HomePath.of(section, "key", key),
                 section.integer("electionTimeoutMillis", 1_000, 300, 60_000),
                 section.number("maxRaftLogBytes", 1L << 30, 16L << 20, 1L << 40),
-                section.number("copyBytesPerSecond", 100L << 20, 1L << 20, 1L << 40));
+                section.number("copyBytesPerSecond", 100L << 20, 1L << 20, 1L << 40),
+                section.integer(
+                        "brokerTimeoutSeconds", ClusterConfig.BROKER_TIMEOUT_SECONDS, 2, 300),
+                false);
+    }
+
+    /** Returns the settings of a node that has only the role {@code broker}. */
+    ClusterConfig readBrokerNode() throws ConfigException {
+        listKey = "meta";
+        List<Peer> members = new ArrayList<>();
+        for (String text : section.list(listKey, List.of())) {
+            members.add(peer(text));
+        }
+        if (members.isEmpty()) {
+            throw fault(
+                    "is required on a broker node, in place of 'peers': list the members as"
+                            + " id@host:port");
+        }
+        section.only("meta", "preview", "key");
+        section.flag("preview", false); // As on a member.
+        checkDistinct(members);
+        String key = section.optional("key");
+        checkHosts(members, key != null);
+        return ClusterConfig.ofBrokerNode(
+                members, key == null ? null : HomePath.of(section, "key", key));
     }
 
     private List<Peer> peers() throws ConfigException {
@@ -71,9 +101,9 @@ final class ClusterReader {
         for (String text : section.list("peers", List.of())) {
             peers.add(peer(text));
         }
-        if (peers.size() != 3 && peers.size() != 5) {
+        if (peers.size() < 3 || peers.size() > ClusterConfig.MAX_MEMBERS) {
             throw fault(
-                    "a cluster has 3 or 5 nodes, not %d: list every node as id@host:port",
+                    "a cluster has 3 to 7 nodes, not %d: list every node as id@host:port",
                     peers.size());
         }
         return peers;
@@ -211,6 +241,6 @@ final class ClusterReader {
     // Every caller passes a literal format.
     @SuppressWarnings("AnnotateFormatMethod")
     private ConfigException fault(String format, Object... arguments) {
-        return section.fault("peers", format.formatted(arguments));
+        return section.fault(listKey, format.formatted(arguments));
     }
 }

@@ -2,9 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.GroupNames;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * One entry below {@code listeners:} in mortise.yaml.
@@ -80,12 +84,44 @@ public record ListenerConfig(
      * @param key the unencrypted private key
      * @param clients the authorities trusted for client certificates, or null to request none
      * @param requireClientCertificate whether clients must present a certificate
+     * @param login how a client's certificate names its user, or null if it names only stored users
      */
     public record Tls(
             String certificate,
             String key,
             @Nullable String clients,
-            boolean requireClientCertificate) {}
+            boolean requireClientCertificate,
+            @Nullable Login login) {
+        /** Creates settings without {@code login}. */
+        public Tls(
+                String certificate,
+                String key,
+                @Nullable String clients,
+                boolean requireClientCertificate) {
+            this(certificate, key, clients, requireClientCertificate, null);
+        }
+    }
+
+    /**
+     * The settings for logins by client certificate.
+     *
+     * @param user the field of the certificate that holds the user name
+     * @param groups the groups of all users who log in this way and are not stored
+     */
+    public record Login(Field user, TenantId tenant, Set<String> groups) {
+        public Login {
+            groups = GroupNames.copyOf(groups);
+        }
+
+        /** A field of a certificate. The last three are subject alternative names. */
+        public enum Field {
+            CN,
+            SUBJECT,
+            DNS,
+            EMAIL,
+            URI
+        }
+    }
 
     /**
      * The settings for MQTT over WebSocket.

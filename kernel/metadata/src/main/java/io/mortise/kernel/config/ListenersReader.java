@@ -3,6 +3,7 @@
 package io.mortise.kernel.config;
 
 import io.mortise.kernel.config.ListenerConfig.Advertised;
+import io.mortise.kernel.config.ListenerConfig.Login;
 import io.mortise.kernel.config.ListenerConfig.Tls;
 import io.mortise.kernel.config.ListenerConfig.WebSocket;
 
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,6 +25,10 @@ final class ListenersReader {
                     "(?:\\[(?<six>[^\\]\\s/]+)]|(?<host>[^:\\s/]+))(?::(?<port>[0-9]{1,5}))?");
     private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/*?#@\\s]+");
     private static final Pattern PATH = Pattern.compile("/[^?#\\s]*");
+
+    /** The shipped protocols that accept only passwords and tokens. */
+    private static final Set<String> HTTP_PROTOCOLS =
+            Set.of(ListenerConfig.ADMIN, "amqp-management", "amqp-prometheus", "kafka-connect");
 
     private final String file;
 
@@ -65,7 +71,7 @@ final class ListenersReader {
                         bind,
                         section.integer("port", 0, 1, 65_535),
                         advertised(section),
-                        section.has("tls") ? tls(section.section("tls")) : null,
+                        section.has("tls") ? tls(section.section("tls"), protocol) : null,
                         webSocket(section, protocol),
                         section.has("proxyProtocol")
                                 ? proxies(section.section("proxyProtocol"))
@@ -101,13 +107,13 @@ final class ListenersReader {
         throw notAllowed(section, "advertised", text, "host, host:port, [IPv6 address]:port");
     }
 
-    private static Tls tls(Section section) throws ConfigException {
-        section.only("certificate", "key", "clients", "requireClientCertificate");
+    private static Tls tls(Section section, String protocol) throws ConfigException {
+        section.only("certificate", "key", "clients", "requireClientCertificate", "login");
         String clients = section.optional("clients");
         boolean required = section.flag("requireClientCertificate", false);
-        if (required && clients == null) {
+        if ((required || section.has("login")) && clients == null) {
             throw section.fault(
-                    "requireClientCertificate",
+                    required ? "requireClientCertificate" : "login",
                     "needs 'clients', the file of the certificate authorities that sign client"
                             + " certificates");
         }
@@ -115,7 +121,20 @@ final class ListenersReader {
                 HomePath.of(section, "certificate", section.required("certificate")),
                 HomePath.of(section, "key", section.required("key")),
                 clients == null ? null : HomePath.of(section, "clients", clients),
-                required);
+                required,
+                section.has("login") ? login(section, protocol) : null);
+    }
+
+    private static Login login(Section tls, String protocol) throws ConfigException {
+        if (HTTP_PROTOCOLS.contains(protocol)) {
+            throw tls.fault(
+                    "login",
+                    "clients of the protocol '" + protocol + "' cannot log in by certificate");
+        }
+        Section section = tls.section("login");
+        section.only("user", "tenant", "groups");
+        Login.Field user = section.choice("user", Login.Field.class, Login.Field.CN);
+        return new Login(user, UsersFile.tenant(section), UsersFile.groups(section));
     }
 
     private static @Nullable WebSocket webSocket(Section listener, String protocol)

@@ -51,6 +51,12 @@ public final class RuleValidator {
             return "the prefix '*' matches only names that begin with '*': without a pattern type,"
                     + " '*' stands for every name";
         }
+        if (rule.patternType() == PatternType.PREFIX && pattern.endsWith(AccessRule.USER_NAME)) {
+            return "the prefix '"
+                    + pattern
+                    + "' would also match the names of other users that begin with this user's"
+                    + " name: end it with a separator, such as '/'";
+        }
         if (rule.resourceType() != ResourceType.TOPIC) {
             return null;
         }
@@ -60,8 +66,8 @@ public final class RuleValidator {
                         + pattern
                         + "': '"
                         + level
-                        + "' does not stand for the client here. Add a rule for each user, or use"
-                        + " the pattern type 'regex', which supports {client_id}";
+                        + "' does not stand for the client here. Write {user} for the user's name,"
+                        + " or use the pattern type 'regex', which supports {client_id}";
             }
         }
         boolean wildcards = pattern.indexOf('+') >= 0 || pattern.indexOf('#') >= 0;

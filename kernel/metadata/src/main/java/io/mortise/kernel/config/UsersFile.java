@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.GroupNames;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -12,10 +15,15 @@ import io.mortise.spi.security.StoredCredential;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The users and rules of conf/users.yaml, with the references to secrets resolved.
@@ -36,16 +44,66 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
      * @param credential a credential as encoded by an authenticator, or null
      * @param signingSecret the secret for protocols that sign requests, or null; it may be the
      *     user's only secret
+     * @param groups the groups of which the user is a member
      */
     public record NewUser(
             TenantId tenant,
             String name,
             @Nullable String password,
             @Nullable String credential,
-            @Nullable String signingSecret) {
+            @Nullable String signingSecret,
+            Set<String> groups) {
+        /** Creates a user without groups. */
+        public NewUser(
+                TenantId tenant,
+                String name,
+                @Nullable String password,
+                @Nullable String credential,
+                @Nullable String signingSecret) {
+            this(tenant, name, password, credential, signingSecret, Set.of());
+        }
+
         @Override
         public String toString() {
             return "NewUser[" + tenant + ", " + name + "]";
+        }
+    }
+
+    /** Returns true if the file has groups, or rules with the placeholder for the user's name. */
+    public boolean hasGroupsOrUserNames() {
+        return users.stream().anyMatch(it -> !it.groups().isEmpty())
+                || rules.stream().anyMatch(it -> it.isForGroup() || it.refersToUserName());
+    }
+
+    /**
+     * Returns a SHA-256 of the users, their secrets and groups, and the rules, in which their order
+     * plays no part.
+     */
+    public String digest() {
+        Set<String> lines = new TreeSet<>();
+        users.forEach(
+                it ->
+                        lines.add(
+                                String.join(
+                                        "\0",
+                                        it.tenant().name(),
+                                        it.name(),
+                                        it.password(),
+                                        it.credential(),
+                                        it.signingSecret())));
+        for (NewUser user : users) {
+            for (String group : user.groups()) {
+                lines.add(String.join("\0", user.tenant().name(), user.name(), group));
+            }
+        }
+        rules.forEach(it -> lines.add(it.id()));
+        try {
+            return HexFormat.of()
+                    .formatHex(
+                            MessageDigest.getInstance("SHA-256")
+                                    .digest(String.join("\n", lines).getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("the JDK does not provide SHA-256", impossible);
         }
     }
 
@@ -86,7 +144,7 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
     }
 
     private static NewUser user(Section section, SecretValues secrets) throws ConfigException {
-        section.only("tenant", "name", "password", "credential", "signingSecret", "role");
+        section.only("tenant", "name", "password", "credential", "signingSecret", "role", "groups");
         TenantId tenant = tenant(section);
         String name = section.required("name");
         String password = secrets.read(section, "password");
@@ -102,7 +160,15 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
         } catch (IllegalArgumentException e) {
             throw section.fault("signingSecret", e.getMessage());
         }
-        return new NewUser(tenant, name, password, credential, signingSecret);
+        return new NewUser(tenant, name, password, credential, signingSecret, groups(section));
+    }
+
+    static Set<String> groups(Section section) throws ConfigException {
+        try {
+            return GroupNames.copyOf(section.list("groups", List.of()));
+        } catch (IllegalArgumentException e) {
+            throw section.fault("groups", e.getMessage());
+        }
     }
 
     private static List<AccessRule> role(Section section, NewUser user) throws ConfigException {
@@ -168,7 +234,7 @@ public record UsersFile(List<NewUser> users, List<AccessRule> rules) {
         return rule;
     }
 
-    private static TenantId tenant(Section section) throws ConfigException {
+    static TenantId tenant(Section section) throws ConfigException {
         String name = section.text("tenant", TenantId.DEFAULT.name());
         try {
             return new TenantId(name);

@@ -64,6 +64,28 @@ sealed interface Yaml {
 
     /** Parses a file that holds one YAML document. An empty file yields an empty section. */
     static Mapping parse(String file, String text) throws ConfigException {
+        try {
+            return parseDocument(file, text);
+        } catch (ConfigException invalid) {
+            // The character is the cause only if the text is valid with ordinary spaces.
+            String problem = UnusualSpaces.describeFirst(text);
+            if (problem != null && isValid(UnusualSpaces.replaceAll(text))) {
+                throw new ConfigException(file + " " + problem);
+            }
+            throw invalid;
+        }
+    }
+
+    private static boolean isValid(String text) {
+        try {
+            parseDocument("", text);
+            return true;
+        } catch (ConfigException invalid) {
+            return false;
+        }
+    }
+
+    private static Mapping parseDocument(String file, String text) throws ConfigException {
         try (YAMLParser parser = new YAMLFactory().createParser(text)) {
             Mapping root = null;
             while (parser.nextToken() != null) {

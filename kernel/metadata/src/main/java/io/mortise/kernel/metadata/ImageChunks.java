@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metadata;
 
+import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
+import io.mortise.kernel.metadata.MetadataRecord.RemoteRootPut;
 import io.mortise.kernel.metadata.MetadataRecord.TopicDeleted;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.runtime.FileLayer;
@@ -14,15 +16,32 @@ import java.util.Set;
 public final class ImageChunks {
     private ImageChunks() {}
 
-    /** Returns a snapshot of the image that contains only the topics in {@code kept}. */
-    public static List<byte[]> of(MetadataImage image, Set<TopicId> kept) {
+    /**
+     * Returns a snapshot of the image that contains only the topics in {@code kept}, and no claim
+     * of an object store.
+     *
+     * @param roots replace all roots of the image, which are newer than the backup's logs
+     */
+    public static List<byte[]> of(
+            MetadataImage image, Set<TopicId> kept, List<RemoteRootPut> roots) {
         List<MetadataRecord> others =
                 image.topics().values().stream()
                         .map(TopicEntry::id)
                         .filter(id -> !kept.contains(id))
                         .<MetadataRecord>map(id -> new TopicDeleted(id.uuid()))
                         .toList();
-        return SnapshotCodec.write(Replay.apply(image, others));
+        List<MetadataRecord> records = ImageRecords.between(MetadataImage.EMPTY, image);
+        records.removeIf(
+                it ->
+                        it instanceof RemoteRootPut
+                                || (it instanceof DefinitionPut put
+                                        && put.plugin().equals(RemoteClaims.OWNER)));
+        roots.stream()
+                .filter(it -> image.topic(new TopicId(it.topic())) != null)
+                .forEach(records::add);
+        records.addAll(others);
+        return SnapshotCodec.write(
+                Replay.apply(MetadataImage.EMPTY, records).withVersion(image.version()));
     }
 
     /**

@@ -8,11 +8,13 @@ import io.mortise.kernel.metadata.MetadataRecord.ConnectorPut;
 import io.mortise.kernel.metadata.MetadataRecord.ConnectorRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
+import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
 import io.mortise.kernel.metadata.MetadataRecord.GenerationPut;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
+import io.mortise.kernel.metadata.MetadataRecord.RemoteRootPut;
 import io.mortise.kernel.metadata.MetadataRecord.RulePut;
 import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
@@ -41,6 +43,9 @@ final class ImageRecords {
         List<MetadataRecord> records = new ArrayList<>();
         if (!before.clusterId().equals(after.clusterId())) {
             records.add(new ClusterNamed(after.clusterId()));
+        }
+        if (before.featureLevel() != after.featureLevel()) {
+            records.add(new FeatureLevelRaised(after.featureLevel().number()));
         }
         topics(before, after, records);
         diff(
@@ -128,6 +133,13 @@ final class ImageRecords {
                 records.add(put(after, partition));
             }
         }
+        after.roots()
+                .forEach(
+                        (partition, root) -> {
+                            if (before == null || !root.equals(before.roots().find(partition))) {
+                                records.add(RemoteRootPut.of(after.id(), partition, root));
+                            }
+                        });
     }
 
     static GenerationPut put(TopicEntry topic, GenerationEntry generation) {

@@ -3,6 +3,7 @@
 package io.mortise.kernel.metadata;
 
 import io.mortise.kernel.metadata.MetadataRecord.ClusterNamed;
+import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
 import io.mortise.spi.Reason;
@@ -58,6 +59,12 @@ public final class Metadata implements AutoCloseable {
         public Change {
             records = List.copyOf(records);
         }
+
+        /** Returns a change whose command has no result. */
+        @SuppressWarnings("NullAway") // Void has no other value.
+        public static Change<Void> of(List<MetadataRecord> records) {
+            return new Change<>(records, null);
+        }
     }
 
     /** Receives committed changes on the metadata thread, one call at a time. Must not block. */
@@ -97,6 +104,11 @@ public final class Metadata implements AutoCloseable {
             throw new MetadataFormatException(fault);
         }
         return metadata;
+    }
+
+    /** Returns the version of the image against which an entry was decided. */
+    public static long baseVersion(byte[] entry) throws MetadataFormatException {
+        return RecordCodec.read(entry).base();
     }
 
     /** Returns the current image. Thread-safe and non-blocking. */
@@ -145,6 +157,21 @@ public final class Metadata implements AutoCloseable {
                         now.clusterId().isEmpty()
                                 ? new Change<>(List.of(new ClusterNamed(clusterId)), clusterId)
                                 : new Change<>(List.of(), now.clusterId()));
+    }
+
+    /** Returns the level whose formats this node may write. A single node has the latest. */
+    public FeatureLevel featureLevel() {
+        return log.isOfClusterMember() ? image.featureLevel() : FeatureLevel.LATEST;
+    }
+
+    /** Raises the level of a cluster, all of whose members must support it. It never falls. */
+    public CompletionStage<FeatureLevel> raiseFeatureLevel(FeatureLevel level) {
+        return change(
+                now ->
+                        now.featureLevel().includes(level)
+                                ? new Change<>(List.of(), now.featureLevel())
+                                : new Change<>(
+                                        List.of(new FeatureLevelRaised(level.number())), level));
     }
 
     /** Allocates a block of producer ids that will never be allocated again. */
@@ -196,6 +223,16 @@ public final class Metadata implements AutoCloseable {
             applying.unlock();
         }
         return () -> listeners.remove(listener);
+    }
+
+    /** Returns the image of which all listeners have been notified. */
+    MetadataImage announcedImage() {
+        applying.lock();
+        try {
+            return image;
+        } finally {
+            applying.unlock();
+        }
     }
 
     /** Returns the metadata quorum as seen by this node, whose id is given. Thread-safe. */
@@ -255,6 +292,11 @@ public final class Metadata implements AutoCloseable {
             } catch (MetadataFormatException | RuntimeException e) {
                 fail(e);
             }
+        }
+
+        @Override
+        public void forwarded(String proposal, boolean stale) {
+            commands.applied(proposal, stale);
         }
 
         private void apply(RecordCodec.Entry entry) {

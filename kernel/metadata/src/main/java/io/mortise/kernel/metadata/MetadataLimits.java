@@ -14,12 +14,15 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.runtime.MemoryBudget;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongBiFunction;
 
 /**
  * Refuses commands that add topics, partitions, users or connectors for which there is no memory.
- * Internal topics, access rules, changes and deletions always pass: consumers and operators need
- * them most when memory is short.
+ * It also enforces the tenants' quotas of partitions. Internal topics, access rules, changes and
+ * deletions always pass: consumers and operators need them most when memory is short.
  */
 public final class MetadataLimits {
     /**
@@ -30,8 +33,18 @@ public final class MetadataLimits {
 
     private final MemoryBudget memory;
     private final long maxPartitions;
+    private final ToLongBiFunction<MetadataImage, TenantId> partitionQuota;
 
-    public MetadataLimits(MemoryBudget memory, long maxHeapBytes) {
+    /**
+     * Creates the limits.
+     *
+     * @param partitionQuota returns the maximum number of partitions of a tenant
+     */
+    public MetadataLimits(
+            MemoryBudget memory,
+            long maxHeapBytes,
+            ToLongBiFunction<MetadataImage, TenantId> partitionQuota) {
+        this.partitionQuota = partitionQuota;
         this.memory = memory;
         this.maxPartitions = maxHeapBytes / HEAP_BYTES_PER_PARTITION;
     }
@@ -39,18 +52,19 @@ public final class MetadataLimits {
     /** Throws a {@link RefusedException} if the records of one command may not be applied. */
     void check(MetadataImage image, List<MetadataRecord> records) {
         TopicCreated created = null;
-        int newPartitions = 0;
+        Map<TenantId, Integer> added = new HashMap<>();
         for (MetadataRecord record : records) {
             switch (record) {
                 case TopicCreated topic -> created = topic;
                 case PartitionPut put -> {
                     TopicEntry topic = image.topic(new TopicId(put.topic()));
-                    boolean counts =
-                            topic == null
-                                    ? created != null && !created.internal()
-                                    : !topic.internal()
-                                            && put.partition() >= topic.partitions().size();
-                    newPartitions += counts ? 1 : 0;
+                    if (topic == null && created != null && !created.internal()) {
+                        added.merge(new TenantId(created.tenant()), 1, Integer::sum);
+                    } else if (topic != null
+                            && !topic.internal()
+                            && put.partition() >= topic.partitions().size()) {
+                        added.merge(topic.tenant(), 1, Integer::sum);
+                    }
                 }
                 case UserPut user
                         when image.users()
@@ -63,10 +77,33 @@ public final class MetadataLimits {
                 default -> {}
             }
         }
-        if (newPartitions > 0) {
+        if (!added.isEmpty()) {
             String what = created == null ? "more partitions" : "topic '" + created.name() + "'";
+            added.forEach((tenant, count) -> checkQuota(image, tenant, what, count));
             admit(what);
-            checkPartitions(image, what, newPartitions);
+            checkPartitions(image, what, added.values().stream().mapToInt(it -> it).sum());
+        }
+    }
+
+    /** Returns the number of a tenant's partitions that count against its quota. */
+    public static long partitionsOf(MetadataImage image, TenantId tenant) {
+        return image.topics().values().stream()
+                .filter(it -> it.tenant().equals(tenant) && !it.internal())
+                .mapToLong(it -> it.partitions().size())
+                .sum();
+    }
+
+    private void checkQuota(MetadataImage image, TenantId tenant, String what, int added) {
+        long quota = partitionQuota.applyAsLong(image, tenant);
+        if (quota == Long.MAX_VALUE) {
+            return;
+        }
+        long total = partitionsOf(image, tenant) + added;
+        if (total > quota) {
+            throw new RefusedException(
+                    Reason.QUOTA_EXCEEDED,
+                    "cannot create %s: tenant '%s' would have %d partitions, and its quota 'partitions' is %d"
+                            .formatted(what, tenant, total, quota));
         }
     }
 

@@ -60,10 +60,22 @@ public interface MetadataLog extends AutoCloseable {
         void apply(byte[] entry);
 
         /**
+         * Reports a proposal that another node has committed in an entry of its own.
+         *
+         * @param stale true if it was not committed, because the image had changed
+         */
+        default void forwarded(String proposal, boolean stale) {}
+
+        /**
          * Returns the state after all applied entries, in chunks of any number and size.
          *
          * @throws IOException if an entry could not be applied, so that the state is incomplete
          */
         List<byte[]> snapshot() throws IOException;
+    }
+
+    /** Returns true if the members of a cluster, whose releases may differ, share this log. */
+    default boolean isOfClusterMember() {
+        return false;
     }
 }

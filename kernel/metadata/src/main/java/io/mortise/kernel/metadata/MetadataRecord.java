@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metadata;
 
+import io.mortise.kernel.compaction.CompactionPoint;
+import io.mortise.kernel.tier.RemoteRoot;
+import io.mortise.spi.TopicId;
+import io.mortise.spi.tiered.Manifest;
+
 import java.util.Map;
 import java.util.UUID;
 
@@ -49,6 +54,57 @@ public sealed interface MetadataRecord {
     record PartitionPut(
             UUID topic, int partition, int leader, int server, int shard, int leaderEpoch)
             implements MetadataRecord {}
+
+    /** Replaces the root of a partition's records in the object store. See {@link RemoteRoot}. */
+    record RemoteRootPut(
+            UUID topic,
+            int partition,
+            long start,
+            long localStart,
+            long end,
+            String manifest,
+            long bytes,
+            long maxTimestamp,
+            long oldestEnd,
+            long oldestBytes,
+            long oldestMillis,
+            long compactedStart,
+            long compactedEnd,
+            long compactedBytes,
+            long deleteHorizon)
+            implements MetadataRecord {
+        public static RemoteRootPut of(TopicId topic, int partition, RemoteRoot root) {
+            Manifest manifest = root.manifest();
+            CompactionPoint point = root.compaction();
+            return new RemoteRootPut(
+                    topic.uuid(),
+                    partition,
+                    root.start(),
+                    root.localStart(),
+                    root.end(),
+                    manifest.name(),
+                    manifest.bytes(),
+                    manifest.maxTimestamp(),
+                    manifest.oldestEnd(),
+                    manifest.oldestBytes(),
+                    manifest.oldestMillis(),
+                    point.start(),
+                    point.end(),
+                    point.bytes(),
+                    point.lastHorizonMillis());
+        }
+
+        RemoteRoot toRoot() {
+            return new RemoteRoot(
+                    start,
+                    localStart,
+                    end,
+                    new Manifest(
+                            manifest, bytes, maxTimestamp, oldestEnd, oldestBytes, oldestMillis),
+                    new CompactionPoint(
+                            compactedStart, compactedEnd, compactedBytes, deleteHorizon));
+        }
+    }
 
     record UserPut(String tenant, String name, String credential) implements MetadataRecord {
         @Override
@@ -108,4 +164,7 @@ public sealed interface MetadataRecord {
 
     /** Marks all producer ids below {@code next} as allocated. */
     record ProducerIdsTaken(long next) implements MetadataRecord {}
+
+    /** Allows the members of a cluster to write the formats of a {@link FeatureLevel}. */
+    record FeatureLevelRaised(int level) implements MetadataRecord {}
 }

@@ -30,6 +30,7 @@ final class RecordCodec {
                     new Kind("topic-configs", 1, MetadataRecord.TopicConfigured.class),
                     new Kind("generation", 1, MetadataRecord.GenerationPut.class),
                     new Kind("partition", 2, MetadataRecord.PartitionPut.class),
+                    new Kind("remote-root", 1, MetadataRecord.RemoteRootPut.class),
                     new Kind("user", 1, MetadataRecord.UserPut.class),
                     new Kind("user-removed", 1, MetadataRecord.UserRemoved.class),
                     new Kind("rule", 1, MetadataRecord.RulePut.class),
@@ -40,6 +41,7 @@ final class RecordCodec {
                     new Kind("connector-removed", 1, MetadataRecord.ConnectorRemoved.class),
                     new Kind("definition", 1, MetadataRecord.DefinitionPut.class),
                     new Kind("definition-removed", 1, MetadataRecord.DefinitionRemoved.class),
+                    new Kind("feature-level", 1, MetadataRecord.FeatureLevelRaised.class),
                     new Kind("producer-ids", 1, MetadataRecord.ProducerIdsTaken.class));
     private static final Map<String, Kind> BY_TAG = new HashMap<>();
     private static final Map<Class<?>, Kind> BY_CLASS = new HashMap<>();

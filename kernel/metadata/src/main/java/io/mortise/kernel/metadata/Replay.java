@@ -9,11 +9,13 @@ import io.mortise.kernel.metadata.MetadataRecord.ConnectorPut;
 import io.mortise.kernel.metadata.MetadataRecord.ConnectorRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
+import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
 import io.mortise.kernel.metadata.MetadataRecord.GenerationPut;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginPut;
 import io.mortise.kernel.metadata.MetadataRecord.PluginRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
+import io.mortise.kernel.metadata.MetadataRecord.RemoteRootPut;
 import io.mortise.kernel.metadata.MetadataRecord.RulePut;
 import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
@@ -66,19 +68,18 @@ final class Replay {
                 TopicEntry topic = topic(image, put.topic());
                 yield replace(image, topic.withPartition(partition(topic, put)));
             }
+            case RemoteRootPut put ->
+                    replace(
+                            image,
+                            topic(image, put.topic()).withRoot(put.partition(), put.toRoot()));
             case UserPut put -> {
                 StoredUser user =
                         new StoredUser(new TenantId(put.tenant()), put.name(), put.credential());
-                yield image.withUsers(
-                        image.users().with(new UserKey(user.tenant(), user.name()), user));
+                yield image.withUser(new UserKey(user.tenant(), user.name()), user);
             }
             case UserRemoved removed ->
-                    image.withUsers(
-                            image.users()
-                                    .without(
-                                            new UserKey(
-                                                    new TenantId(removed.tenant()),
-                                                    removed.name())));
+                    image.withUser(
+                            new UserKey(new TenantId(removed.tenant()), removed.name()), null);
             case RulePut put -> image.withRules(image.rules().with(put.id(), rule(put)));
             case RuleRemoved removed -> image.withRules(image.rules().without(removed.id()));
             case PluginPut put -> image.withPlugins(image.plugins().with(put.id(), plugin(put)));
@@ -95,6 +96,8 @@ final class Replay {
                     image.withDefinitions(
                             image.definitions()
                                     .without(new DefinitionKey(removed.plugin(), removed.name())));
+            case FeatureLevelRaised raised ->
+                    image.withFeatureLevel(FeatureLevel.of(raised.level()));
             case ProducerIdsTaken taken -> image.withNextProducerId(taken.next());
         };
     }
@@ -110,7 +113,8 @@ final class Replay {
                         created.autoCreated(),
                         created.configs(),
                         List.of(),
-                        List.of());
+                        List.of(),
+                        PersistentMap.empty());
         if (image.topic(topic.id()) != null || image.topic(tenant, topic.name()) != null) {
             throw new IllegalStateException("topic " + topic.name() + " is created twice");
         }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metadata;
 
+import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 
@@ -17,6 +18,7 @@ import java.util.Map;
  * @param generations the storage engines that it has used, in order and without gaps; empty for a
  *     topic that predates generations, which has a single one on its configured engine
  * @param partitions the partitions in order, starting at 0
+ * @param roots the roots of the partitions that have been tiered
  */
 public record TopicEntry(
         TopicId id,
@@ -26,7 +28,8 @@ public record TopicEntry(
         boolean autoCreated,
         Map<String, String> configs,
         List<GenerationEntry> generations,
-        List<PartitionEntry> partitions) {
+        List<PartitionEntry> partitions,
+        PersistentMap<Integer, RemoteRoot> roots) {
     public TopicEntry {
         configs = Map.copyOf(configs);
         generations = List.copyOf(generations);
@@ -35,7 +38,7 @@ public record TopicEntry(
 
     TopicEntry withConfigs(Map<String, String> changed) {
         return new TopicEntry(
-                id, tenant, name, internal, autoCreated, changed, generations, partitions);
+                id, tenant, name, internal, autoCreated, changed, generations, partitions, roots);
     }
 
     TopicEntry withGeneration(GenerationEntry generation) {
@@ -51,7 +54,7 @@ public record TopicEntry(
         List<GenerationEntry> changed = new ArrayList<>(generations);
         changed.add(generation);
         return new TopicEntry(
-                id, tenant, name, internal, autoCreated, configs, changed, partitions);
+                id, tenant, name, internal, autoCreated, configs, changed, partitions, roots);
     }
 
     TopicEntry withPartition(PartitionEntry partition) {
@@ -71,6 +74,29 @@ public record TopicEntry(
             changed.set(partition.partition(), partition);
         }
         return new TopicEntry(
-                id, tenant, name, internal, autoCreated, configs, generations, changed);
+                id, tenant, name, internal, autoCreated, configs, generations, changed, roots);
+    }
+
+    public RemoteRoot root(int partition) {
+        RemoteRoot root = roots.isEmpty() ? null : roots.find(partition);
+        return root == null ? RemoteRoot.NONE : root;
+    }
+
+    /** Returns true if a partition has records in the object store. */
+    public boolean hasRemoteRecords() {
+        return roots.values().stream().anyMatch(RemoteRoot::hasRecords);
+    }
+
+    TopicEntry withRoot(int partition, RemoteRoot root) {
+        return new TopicEntry(
+                id,
+                tenant,
+                name,
+                internal,
+                autoCreated,
+                configs,
+                generations,
+                partitions,
+                roots.with(partition, root));
     }
 }

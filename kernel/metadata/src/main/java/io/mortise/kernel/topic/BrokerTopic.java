@@ -6,6 +6,8 @@ import io.mortise.kernel.metadata.GenerationEntry;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.partition.settings.GenerationalTopic;
+import io.mortise.kernel.partition.settings.TierSettings;
+import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.TenantId;
@@ -31,7 +33,7 @@ public final class BrokerTopic implements GenerationalTopic {
     private final String name;
     private final boolean internal;
     private final LocalNode node;
-    private final Map<String, String> defaults;
+    private volatile Map<String, String> defaults;
     private final Consumer<BrokerTopic> announce;
     private volatile TopicEntry entry;
     private volatile TopicConfigs configs;
@@ -152,6 +154,16 @@ public final class BrokerTopic implements GenerationalTopic {
                 || !configs.inForce(TopicConfigKey.of(key)).equals(TopicPolicy.builtIn(key));
     }
 
+    @Override
+    public TierSettings tierSettings() {
+        return settings.tier();
+    }
+
+    @Override
+    public RemoteRoot remoteRoot(int partition) {
+        return entry.root(partition);
+    }
+
     /** Returns the parsed effective configs. */
     public TopicSettings settings() {
         return settings;
@@ -188,6 +200,17 @@ public final class BrokerTopic implements GenerationalTopic {
         led = changed;
     }
 
+    /** Adopts the defaults of a new section {@code topics}. Returns true if they differ. */
+    boolean useDefaults(Map<String, String> changed) {
+        if (changed.equals(defaults)) {
+            return false;
+        }
+        defaults = changed;
+        configs = new TopicConfigs(entry.configs(), changed);
+        settings = TopicSettings.parse(configs);
+        return true;
+    }
+
     /** Adopts a changed metadata entry. Returns true if the configs or the engine changed. */
     boolean follow(TopicEntry changed) {
         boolean sameEngine = entry.generations().equals(changed.generations());
@@ -198,6 +221,16 @@ public final class BrokerTopic implements GenerationalTopic {
         configs = new TopicConfigs(changed.configs(), defaults);
         settings = TopicSettings.parse(configs);
         return true;
+    }
+
+    /**
+     * Returns true if a change of the configs would delete records that are only in the object
+     * store.
+     */
+    boolean discardsColdRecords(Map<String, @Nullable String> changes) {
+        return !tierSettings().discards()
+                && entry.roots().values().stream().anyMatch(it -> it.start() < it.localStart())
+                && configs.with(changes).tierSettings().discards();
     }
 
     TopicEntry entry() {

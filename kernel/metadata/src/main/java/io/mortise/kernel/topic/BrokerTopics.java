@@ -8,6 +8,7 @@ import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.GenerationPut;
 import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
+import io.mortise.kernel.metadata.MetadataRecord.RemoteRootPut;
 import io.mortise.kernel.metadata.MetadataRecord.TopicConfigured;
 import io.mortise.kernel.metadata.MetadataRecord.TopicCreated;
 import io.mortise.kernel.metadata.MetadataRecord.TopicDeleted;
@@ -41,6 +42,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -57,11 +60,11 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     private record Key(TenantId tenant, String name) {}
 
     private final Metadata metadata;
-    private final TopicPolicy policy;
+    private volatile TopicPolicy policy;
     private final TopicDecisions decisions;
     private final PartitionHost host;
     private final LocalNode node;
-    private final int replicas;
+    private final IntSupplier replicas;
     private final RandomGenerator random;
     private final TopicListeners listeners = new TopicListeners();
     private final Map<TenantId, Map<String, BrokerTopic>> byName = new ConcurrentHashMap<>();
@@ -72,6 +75,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
             (_, _) -> null;
     private volatile Function<Topic, CompletionStage<Void>> deletionCheck =
             _ -> CompletableFuture.completedFuture(null);
+    private volatile Function<Topic, CompletionStage<Void>> discardCheck = deletionCheck;
 
     /**
      * Starts tracking {@code metadata}, and asks {@code host} to open every partition that this
@@ -87,13 +91,14 @@ public final class BrokerTopics implements Topics, AutoCloseable {
             PartitionHost host,
             int nodeId,
             RandomGenerator random) {
-        this(metadata, policy, engines, host, nodeId, 1, random);
+        this(metadata, policy, engines, host, nodeId, () -> 1, random);
     }
 
     /**
      * Like the other constructor, for a node whose partitions may be replicated.
      *
-     * @param replicas the number of nodes that store each partition
+     * @param replicas supplies the number of nodes that store each partition, which is above 1 in a
+     *     cluster
      */
     public BrokerTopics(
             Metadata metadata,
@@ -101,11 +106,11 @@ public final class BrokerTopics implements Topics, AutoCloseable {
             EngineCatalog engines,
             PartitionHost host,
             int nodeId,
-            int replicas,
+            IntSupplier replicas,
             RandomGenerator random) {
         this.metadata = metadata;
         this.policy = policy;
-        this.decisions = new TopicDecisions(policy, engines, nodeId, replicas);
+        this.decisions = new TopicDecisions(() -> this.policy, engines, nodeId, replicas);
         this.replicas = replicas;
         this.host = host;
         this.node = new LocalNode(nodeId);
@@ -138,7 +143,9 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     /** Logs a warning if {@code min.insync.replicas} is above 1 on a single node. */
     private Topic checkReplicas(Topic topic, Map<String, @Nullable String> changes) {
         String key = TopicConfigKey.MIN_INSYNC_REPLICAS.key;
-        if (replicas == 1 && changes.get(key) != null && !topic.config(key).equals("1")) {
+        if (replicas.getAsInt() == 1
+                && changes.get(key) != null
+                && !topic.config(key).equals("1")) {
             LOG.warn(
                     "{}: {} is {}, but each partition has one replica, so acks=all waits only for"
                             + " that replica",
@@ -157,6 +164,24 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     @Override
     public CompletionStage<Void> validateConfig(TopicId id, Map<String, @Nullable String> changes) {
         return decided(image -> decisions.alterConfig(image, id, changes));
+    }
+
+    /** Throws a {@link RefusedException} if a new topic cannot have this name. */
+    public void validateName(TenantId tenant, String name) {
+        TopicDecisions.checkName(
+                metadata.image(), new TopicSpec(tenant, name, -1, Map.of(), false));
+    }
+
+    /** Throws a {@link RefusedException} if no topic can have this many partitions. */
+    public static void validatePartitions(int partitions) {
+        TopicPolicy.checkPartitions(partitions);
+    }
+
+    /**
+     * Returns configs as a topic stores them. Throws a {@link RefusedException} if one is invalid.
+     */
+    public static Map<String, String> normalized(Map<String, String> configs) {
+        return TopicConfigs.checked(configs);
     }
 
     /** Validates a command against the current image without committing its changes. */
@@ -227,6 +252,16 @@ public final class BrokerTopics implements Topics, AutoCloseable {
         deletionCheck = check;
     }
 
+    /** Like {@link #checkDeletionsWith}, for switching tiering off. */
+    public void checkDiscardsWith(Function<Topic, CompletionStage<Void>> check) {
+        discardCheck = check;
+    }
+
+    /** Lets topics be tiered while {@code obstacle} returns null, and not a reason. */
+    public void allowTieringUnless(Supplier<@Nullable String> obstacle) {
+        decisions.tierRules().allowUnless(obstacle);
+    }
+
     @Override
     public CompletionStage<Void> deleteIfUnneeded(TopicId id) {
         BrokerTopic topic = byId.get(id);
@@ -276,7 +311,8 @@ public final class BrokerTopics implements Topics, AutoCloseable {
     @Override
     public CompletionStage<Void> alterConfig(TopicId id, Map<String, @Nullable String> changes) {
         Map<String, @Nullable String> copy = new HashMap<>(changes);
-        return metadata.change(image -> decisions.alterConfig(image, id, copy))
+        return checkDiscard(byId.get(id), copy)
+                .thenCompose(_ -> metadata.change(image -> decisions.alterConfig(image, id, copy)))
                 .thenAccept(
                         _ -> {
                             BrokerTopic topic = byId.get(id);
@@ -284,6 +320,17 @@ public final class BrokerTopics implements Topics, AutoCloseable {
                                 checkReplicas(topic, copy);
                             }
                         });
+    }
+
+    private CompletionStage<Void> checkDiscard(
+            @Nullable BrokerTopic topic, Map<String, @Nullable String> changes) {
+        try {
+            return topic != null && topic.discardsColdRecords(changes)
+                    ? discardCheck.apply(topic)
+                    : CompletableFuture.completedFuture(null);
+        } catch (RefusedException invalid) {
+            return CompletableFuture.failedFuture(invalid);
+        }
     }
 
     @Override
@@ -329,8 +376,20 @@ public final class BrokerTopics implements Topics, AutoCloseable {
 
     // ---- Tracking the metadata, on the metadata thread
 
+    /** Applies a new section {@code topics} to all topics. */
+    public void usePolicy(TopicPolicy changed) {
+        policy = changed;
+        for (BrokerTopic topic : byId.values()) {
+            if (topic.useDefaults(changed.defaultsFor(topic.internal()))) {
+                host.reconfigured(topic);
+                listeners.changed(topic);
+            }
+        }
+    }
+
     private void follow(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
         Set<TopicId> touched = new LinkedHashSet<>();
+        Set<TopicId> rerooted = new LinkedHashSet<>();
         for (MetadataRecord record : records) {
             switch (record) {
                 case TopicCreated it -> touched.add(new TopicId(it.id()));
@@ -338,10 +397,19 @@ public final class BrokerTopics implements Topics, AutoCloseable {
                 case GenerationPut it -> touched.add(new TopicId(it.topic()));
                 case PartitionPut it -> touched.add(new TopicId(it.topic()));
                 case TopicDeleted it -> touched.add(new TopicId(it.id()));
+                case RemoteRootPut it -> rerooted.add(new TopicId(it.topic()));
                 default -> {} // not about topics
             }
         }
         touched.forEach(id -> follow(id, after.topic(id)));
+        // Roots change often, and concern no listener.
+        for (TopicId id : rerooted) {
+            BrokerTopic topic = byId.get(id);
+            TopicEntry entry = after.topic(id);
+            if (topic != null && entry != null) {
+                topic.follow(entry);
+            }
+        }
     }
 
     private void follow(TopicId id, @Nullable TopicEntry entry) {

@@ -26,7 +26,12 @@ import java.util.TreeMap;
 final class InternalTopics {
     /** The defaults that would delete or delay state. */
     private static final List<TopicConfigKey> NOT_INHERITED =
-            List.of(RETENTION_BYTES, RETENTION_RECORDS, CLEANUP_POLICY, DELIVERY_DELAY_MS);
+            List.of(
+                    RETENTION_BYTES,
+                    RETENTION_RECORDS,
+                    CLEANUP_POLICY,
+                    DELIVERY_DELAY_MS,
+                    TopicConfigKey.REMOTE_STORAGE_ENABLE);
 
     private InternalTopics() {}
 

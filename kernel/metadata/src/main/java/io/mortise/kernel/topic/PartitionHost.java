@@ -4,6 +4,7 @@ package io.mortise.kernel.topic;
 
 import io.mortise.kernel.metadata.PartitionEntry;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -11,6 +12,27 @@ import java.util.concurrent.CompletionStage;
  * thread in commit order and must not block, so logs are opened and deleted asynchronously.
  */
 public interface PartitionHost {
+    /** The host of a node without logs. */
+    PartitionHost NONE =
+            new PartitionHost() {
+                @Override
+                public CompletionStage<Void> open(BrokerTopic topic, PartitionEntry partition) {
+                    return CompletableFuture.completedFuture(null);
+                }
+
+                @Override
+                public void assigned(BrokerTopic topic, PartitionEntry partition) {}
+
+                @Override
+                public void reconfigured(BrokerTopic topic) {}
+
+                @Override
+                public void close(BrokerTopic topic, PartitionEntry partition) {}
+
+                @Override
+                public void delete(BrokerTopic topic, PartitionEntry partition) {}
+            };
+
     /**
      * Called when this node becomes a partition's leader. Opens the log and passes the partition to
      * {@link BrokerTopic#lead}. If the storage engine is unavailable, the log is opened once it

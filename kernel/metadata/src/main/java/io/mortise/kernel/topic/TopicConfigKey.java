@@ -204,30 +204,33 @@ enum TopicConfigKey {
     MESSAGE_DOWNCONVERSION_ENABLE(
             "message.downconversion.enable",
             Unused.BECAUSE + "clients that need older formats are not served."),
+
+    // Tiered storage.
     REMOTE_STORAGE_ENABLE(
             "remote.storage.enable",
-            "boolean",
-            "false",
-            List.of("false"),
-            0,
-            0,
-            "Only false: there is no tiered storage."),
+            "Whether records are uploaded to the broker's object store, and read from there after"
+                    + " the local retention."),
     LOCAL_RETENTION_MS(
             "local.retention.ms",
             "-2",
             -2,
             Long.MAX_VALUE,
-            Unused.BECAUSE + "there is no tiered storage."),
+            "Milliseconds that a tiered topic keeps records on the broker's disks; -2: as"
+                    + " retention.ms."),
     LOCAL_RETENTION_BYTES(
             "local.retention.bytes",
             "-2",
             -2,
             Long.MAX_VALUE,
-            Unused.BECAUSE + "there is no tiered storage."),
+            "Bytes that a tiered partition keeps on the broker's disks; -2: as retention.bytes."),
     REMOTE_LOG_COPY_DISABLE(
-            "remote.log.copy.disable", Unused.BECAUSE + "there is no tiered storage."),
+            "remote.log.copy.disable",
+            "Stops the uploads and the local retention of a tiered topic. Uploaded records stay"
+                    + " readable."),
     REMOTE_LOG_DELETE_ON_DISABLE(
-            "remote.log.delete.on.disable", Unused.BECAUSE + "there is no tiered storage.");
+            "remote.log.delete.on.disable",
+            "Allows remote.storage.enable=false, which deletes the records that are only in the"
+                    + " object store.");
 
     /** Constants for configs that are stored and reported but have no effect. */
     private static final class Unused {

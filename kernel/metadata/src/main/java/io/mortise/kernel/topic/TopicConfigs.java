@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import io.mortise.kernel.partition.settings.TierSettings;
 import io.mortise.spi.Durability;
 import io.mortise.spi.RefusedException;
 
@@ -92,5 +93,25 @@ record TopicConfigs(Map<String, String> own, Map<String, String> defaults) {
         Set<String> names = new TreeSet<>();
         values.forEach(value -> names.add(value.toString()));
         return names.isEmpty() ? "none, no storage plugin is started" : String.join(", ", names);
+    }
+
+    boolean isSet(TopicConfigKey flag) {
+        return Boolean.parseBoolean(inForce(flag));
+    }
+
+    /** Only the topic's own configs discard records, so a changed default never does. */
+    TierSettings tierSettings() {
+        return new TierSettings(
+                isSet(TopicConfigKey.REMOTE_STORAGE_ENABLE)
+                        && !isSet(TopicConfigKey.REMOTE_LOG_COPY_DISABLE),
+                "false".equals(own.get(TopicConfigKey.REMOTE_STORAGE_ENABLE.key))
+                        && "true".equals(own.get(TopicConfigKey.REMOTE_LOG_DELETE_ON_DISABLE.key)),
+                localRetention(TopicConfigKey.LOCAL_RETENTION_MS, TopicConfigKey.RETENTION_MS),
+                localRetention(
+                        TopicConfigKey.LOCAL_RETENTION_BYTES, TopicConfigKey.RETENTION_BYTES));
+    }
+
+    private long localRetention(TopicConfigKey local, TopicConfigKey total) {
+        return Long.parseLong(inForce(inForce(local).equals(local.defaultValue) ? total : local));
     }
 }

@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Computes the metadata records for topic commands. The results depend only on the arguments and on
@@ -40,19 +42,26 @@ final class TopicDecisions {
     private static final int MAX_GENERATIONS = 1_000;
 
     private final NameFamilies families = new NameFamilies();
-    private final TopicPolicy policy;
+    private final Supplier<TopicPolicy> policy;
     private final EngineCatalog engines;
+    private final TierRules tierRules;
 
     /** The leader of new partitions. */
     private final int leader;
 
-    private final int replicas;
+    private final IntSupplier replicas;
 
-    TopicDecisions(TopicPolicy policy, EngineCatalog engines, int nodeId, int replicas) {
+    TopicDecisions(
+            Supplier<TopicPolicy> policy, EngineCatalog engines, int nodeId, IntSupplier replicas) {
         this.policy = policy;
         this.engines = engines;
-        this.leader = replicas > 1 ? PartitionEntry.ACTIVE_NODE : nodeId;
+        this.tierRules = new TierRules(engines);
+        this.leader = replicas.getAsInt() > 1 ? PartitionEntry.ACTIVE_NODE : nodeId;
         this.replicas = replicas;
+    }
+
+    TierRules tierRules() {
+        return tierRules;
     }
 
     Change<TopicId> create(MetadataImage image, TopicId id, TopicSpec spec) {
@@ -71,7 +80,7 @@ final class TopicDecisions {
     }
 
     private void checkBound(MetadataImage image, TopicSpec spec) {
-        if (!policy.autoCreate()) {
+        if (!policy.get().autoCreate()) {
             throw new RefusedException(
                     Reason.UNKNOWN_TOPIC,
                     "topic '"
@@ -89,7 +98,7 @@ final class TopicDecisions {
                             + " has "
                             + present
                             + " topics that were created by use, topics.autoCreate.limit is "
-                            + policy.autoCreateLimit());
+                            + policy.get().autoCreateLimit());
         }
     }
 
@@ -98,7 +107,7 @@ final class TopicDecisions {
      * can still create topics, twice the limit applies to names that are not of a large family.
      */
     private boolean hasRoom(MetadataImage image, TopicSpec spec, int present) {
-        int limit = policy.autoCreateLimit();
+        int limit = policy.get().autoCreateLimit();
         return present < limit
                 || (present < 2L * limit
                         && families.size(image, spec.tenant(), spec.name())
@@ -106,17 +115,19 @@ final class TopicDecisions {
     }
 
     private Change<TopicId> create(TopicId id, TopicSpec spec, boolean automatically) {
-        int partitions = spec.partitions() == -1 ? policy.partitions() : spec.partitions();
+        int partitions = spec.partitions() == -1 ? policy.get().partitions() : spec.partitions();
         TopicPolicy.checkPartitions(partitions);
         TopicConfigs configs =
                 new TopicConfigs(
-                        TopicConfigs.checked(spec.configs()), policy.defaultsFor(spec.internal()));
+                        TopicConfigs.checked(spec.configs()),
+                        policy.get().defaultsFor(spec.internal()));
         if (spec.internal()) {
             configs = InternalTopics.withStorage(configs, engines);
         }
         String engine = configs.inForce(TopicConfigKey.STORAGE_ENGINE);
         configs.checkEngine(engine, engines.engines());
         configs.checkCompaction();
+        tierRules.checkCreation(configs, engine, spec.internal());
         checkInSyncReplicas(configs);
         List<MetadataRecord> records = new ArrayList<>(partitions + 2);
         records.add(
@@ -136,10 +147,11 @@ final class TopicDecisions {
     private void checkInSyncReplicas(TopicConfigs configs) {
         TopicConfigKey key = TopicConfigKey.MIN_INSYNC_REPLICAS;
         String value = configs.own().get(key.key);
-        int majority = replicas / 2 + 1;
-        if (replicas > 1 && value != null && Integer.parseInt(value) > majority) {
+        int majority = replicas.getAsInt() / 2 + 1;
+        if (replicas.getAsInt() > 1 && value != null && Integer.parseInt(value) > majority) {
             throw key.refused(
-                    value, "1 to " + majority + ", the majority of the " + replicas + " nodes");
+                    value,
+                    "1 to " + majority + ", the majority of the " + replicas.getAsInt() + " nodes");
         }
     }
 
@@ -175,12 +187,13 @@ final class TopicDecisions {
             MetadataImage image, TopicId id, Map<String, @Nullable String> changes) {
         TopicEntry topic = known(image, id);
         TopicConfigs before =
-                new TopicConfigs(topic.configs(), policy.defaultsFor(topic.internal()));
+                new TopicConfigs(topic.configs(), policy.get().defaultsFor(topic.internal()));
         TopicConfigs after = before.with(changes);
         String engineBefore = engine(topic, before);
         String engine = sameChoice(before, after) ? engineBefore : chosen(after);
         after.checkEngine(engine, engines.engines());
         after.checkCompaction();
+        tierRules.checkChange(topic, before, after, engine);
         checkInSyncReplicas(after);
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new TopicConfigured(id.uuid(), after.own()));
@@ -197,7 +210,7 @@ final class TopicDecisions {
      * marker.
      */
     private void checkReplicatedChange(String before, String after) {
-        if (replicas > 1 && !(isPersistent(before) && isPersistent(after))) {
+        if (replicas.getAsInt() > 1 && !(isPersistent(before) && isPersistent(after))) {
             throw TopicConfigKey.STORAGE_ENGINE.refused(
                     after,
                     before
@@ -252,7 +265,7 @@ final class TopicDecisions {
         return topic;
     }
 
-    private static void checkName(MetadataImage image, TopicSpec spec) {
+    static void checkName(MetadataImage image, TopicSpec spec) {
         String name = spec.name();
         if (!TopicNames.legal(name)) {
             throw new RefusedException(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.topic;
 
+import io.mortise.kernel.partition.settings.TierSettings;
 import io.mortise.spi.Durability;
 
 /**
@@ -21,7 +22,8 @@ public record TopicSettings(
         int maxMessageBytes,
         boolean logAppendTime,
         Durability durability,
-        String engine) {
+        String engine,
+        TierSettings tier) {
     static TopicSettings parse(TopicConfigs configs) {
         return new TopicSettings(
                 Long.parseLong(configs.inForce(TopicConfigKey.RETENTION_MS)),
@@ -30,6 +32,7 @@ public record TopicSettings(
                 Integer.parseInt(configs.inForce(TopicConfigKey.MAX_MESSAGE_BYTES)),
                 configs.inForce(TopicConfigKey.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime"),
                 TopicConfigKey.durability(configs.inForce(TopicConfigKey.DURABILITY)),
-                configs.inForce(TopicConfigKey.STORAGE_ENGINE));
+                configs.inForce(TopicConfigKey.STORAGE_ENGINE),
+                configs.tierSettings());
     }
 }

@@ -4,7 +4,8 @@
  * Topics on top of the metadata image: validation of names and configs, creation, and opening the
  * partitions that this node leads.
  *
- * <p>Imports {@code metadata}, {@code partition}, {@code partition.settings}, {@code routing}.
+ * <p>Imports {@code metadata}, {@code partition}, {@code partition.settings}, {@code routing},
+ * {@code tier}.
  *
  * <ul>
  *   <li>An automatically created topic is created once, and within the limit ({@code

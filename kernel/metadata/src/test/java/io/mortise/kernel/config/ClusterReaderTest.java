@@ -80,8 +80,8 @@ final class ClusterReaderTest {
 
     @Test
     void refusesInvalidPeers() {
-        refused("line 3: cluster.peers: a cluster has 3 or 5 nodes, not 0", "");
-        refused("3 or 5 nodes, not 4", LOCAL + ", 3@127.0.0.1:9400");
+        refused("line 3: cluster.peers: a cluster has 3 to 7 nodes, not 0", "");
+        refused("3 to 7 nodes, not 8", LOCAL + ", 3@127.0.0.1:9400".repeat(5));
         refused("the id 1 is listed twice", "0@a:1, 1@b:1, 1@c:1");
         refused("(nodeId 7) is not listed: set nodeId to one of [0, 1, 2]", LOCAL, "nodeId: 7");
         for (String peer :

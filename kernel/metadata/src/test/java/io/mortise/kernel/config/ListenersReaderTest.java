@@ -78,6 +78,11 @@ final class ListenersReaderTest {
                     mqtt: {proxyProtocol: true} | expected a section
                     mqtt: {proxyProtocol: {from: [lb.example]}} | value 'lb.example' is not
                     mqtt: {tls: {certificate: a, key: b, requireClientCertificate: true}} | 'clients'
+                    mqtt: {tls: {certificate: a, key: b, login: {user: cn}}} | needs 'clients'
+                    mqtt: {tls: {certificate: a, key: b, clients: c, login: {user: ou}}} | value 'ou'
+                    mqtt: {tls: {certificate: a, key: b, clients: c, login: {group: a}}} | 'groups'?
+                    mqtt: {tls: {certificate: a, key: b, clients: c, login: {groups: '*'}}} | not be '*'
+                    admin: {tls: {certificate: a, key: b, clients: c, login: {user: cn}}} | cannot log in
                     a: {protocol: mqtt}, b: {protocol: a} | 'a' is a listener of the protocol 'mqtt'
                     """)
     void namesTheMistake(String yaml, String message) {

@@ -29,7 +29,7 @@ class RuleValidatorTest {
             strings = {"%u/#", "devices/%c", "d/${username}/+", "d/${clientid}", "{client_id}/a"})
     void placeholdersOfOtherBrokersAreSaidToBeNone(String pattern) {
         for (PatternType type : new PatternType[] {PatternType.FILTER, PatternType.LITERAL}) {
-            assertThat(fault(ResourceType.TOPIC, type, pattern)).contains("rule for each user");
+            assertThat(fault(ResourceType.TOPIC, type, pattern)).contains("Write {user}");
         }
     }
 

@@ -26,6 +26,8 @@ final class RecordCodecTest {
                     new MetadataRecord.TopicConfigured(ID, Map.of("c", "d")),
                     new MetadataRecord.GenerationPut(ID, 0, "memory", 4),
                     new MetadataRecord.PartitionPut(ID, 0, 2, 3, 4, 5),
+                    new MetadataRecord.RemoteRootPut(
+                            ID, 0, 1, 2, 3, "m", 4, 5, 6, 7, 8, 1, 2, 9, 10),
                     new MetadataRecord.TopicDeleted(ID),
                     new MetadataRecord.UserPut("t", "ann", "pbkdf2"),
                     new MetadataRecord.UserRemoved("t", "ann"),
@@ -39,6 +41,7 @@ final class RecordCodecTest {
                     new MetadataRecord.ConnectorRemoved("c"),
                     new MetadataRecord.DefinitionPut("protocol-x", "exchange/a", "direct"),
                     new MetadataRecord.DefinitionRemoved("protocol-x", "exchange/a"),
+                    new MetadataRecord.FeatureLevelRaised(2),
                     new MetadataRecord.ProducerIdsTaken(1_000));
 
     @Test

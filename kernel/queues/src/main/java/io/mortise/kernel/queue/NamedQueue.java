@@ -4,6 +4,7 @@
 package io.mortise.kernel.queue;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.backlog.Backlog;
 import io.mortise.kernel.queue.backlog.DeadLetters;
 import io.mortise.kernel.queue.core.Affinity;
@@ -83,7 +84,9 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     }
 
     private void checkCaughtUp(long pauseNanos, CompletableFuture<Void> done) {
-        if (reader.backlogs().anyBehind() && pauseNanos <= LAST_CHECK_NANOS) {
+        if (reader.backlogs().anyBehind()
+                && !reader.backlogs().anyCold()
+                && pauseNanos <= LAST_CHECK_NANOS) {
             state().executor()
                     .later(() -> checkCaughtUp(pauseNanos + pauseNanos / 2, done), pauseNanos);
         } else {
@@ -192,11 +195,12 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     /**
      * Attaches a consumer that receives only the messages whose address passes {@code readable}.
-     * The predicate is evaluated on the queue's executor.
+     * The predicate is evaluated on the queue's executor. A message that no consumer accepts stays
+     * ready.
      */
     public QueueConsumer consume(
             ConsumerSpec consumer, QueueListener listener, Predicate<Address> readable) {
-        return attach(false, consumer, listener, readable, null);
+        return attach(false, consumer, listener, it -> readable.test(it.address()), null);
     }
 
     /**
@@ -206,14 +210,14 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
     public QueueConsumer consume(
             ConsumerSpec consumer,
             QueueListener listener,
-            Predicate<Address> readable,
+            Predicate<RecordView> accepts,
             ShareStrategy strategy,
             String clientId) {
         Affinity affinity =
                 strategy == ShareStrategy.ROUND_ROBIN
                         ? null
                         : new Affinity(strategy, clientId.hashCode());
-        return attach(false, consumer, listener, readable, affinity);
+        return attach(false, consumer, listener, accepts, affinity);
     }
 
     /** Returns the partition that holds a message which one of these queues is delivering. */
@@ -244,10 +248,10 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
             boolean toDead,
             ConsumerSpec consumer,
             QueueListener listener,
-            Predicate<Address> readable,
+            Predicate<RecordView> accepts,
             @Nullable Affinity affinity) {
         ConsumerEndpoint end = new ConsumerEndpoint(consumer, listener);
-        AttachedConsumer attached = new AttachedConsumer(state(), toDead, end, readable, affinity);
+        AttachedConsumer attached = new AttachedConsumer(state(), toDead, end, accepts, affinity);
         end.attach(attached);
         state().executor()
                 .execute(
@@ -264,7 +268,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
 
     @Override
     public QueueConsumer consumeDead(ConsumerSpec consumer, QueueListener listener) {
-        return attach(true, consumer, listener, address -> true, null);
+        return attach(true, consumer, listener, _ -> true, null);
     }
 
     @Override
@@ -296,6 +300,22 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return ask(
                 executor,
                 reply -> reader.statistics().take(counts -> complete(reply, counts, null)));
+    }
+
+    /**
+     * Like {@link #counts}, but omits the messages that the queue has yet to find in the object
+     * store.
+     */
+    public CompletionStage<QueueCounts> knownCounts(Executor executor) {
+        return ask(
+                executor,
+                reply -> {
+                    if (reader.backlogs().anyCold()) {
+                        complete(reply, reader.statistics().counts(), null);
+                    } else {
+                        reader.statistics().take(counts -> complete(reply, counts, null));
+                    }
+                });
     }
 
     /**

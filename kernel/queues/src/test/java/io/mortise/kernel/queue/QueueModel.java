@@ -82,6 +82,9 @@ final class QueueModel implements ModelTransactions.Outcome {
     /** The clock may have been set back since. */
     private long latestMillis;
 
+    /** No time to live has started later than this. */
+    private long latestStartMillis;
+
     private int published;
     private @Nullable ModelTransactions transactions;
 
@@ -304,6 +307,18 @@ final class QueueModel implements ModelTransactions.Outcome {
     private void quiet() {
         world.topics.heal();
         world.run(200);
+        // The queue has seen every message now. A late one may stay for five times its delay.
+        List<KnownMessage> seen =
+                all.values().stream()
+                        .filter(it -> it.deliverableMillis == Long.MAX_VALUE && it.held())
+                        .toList();
+        long now = latestMillis();
+        long delay = seen.stream().mapToLong(it -> now - it.publishedMillis).max().orElse(0);
+        latestStartMillis =
+                Math.max(latestStartMillis, now + Math.clamp(5 * delay, 100, MAX_DISPATCH_MILLIS));
+        seen.stream()
+                .filter(it -> Boolean.TRUE.equals(it.belongs) && it.dueMillis == 0)
+                .forEach(it -> it.deliverableBy(latestStartMillis));
     }
 
     /** What is under way meanwhile may belong or not, so there is nothing. */
@@ -376,9 +391,6 @@ final class QueueModel implements ModelTransactions.Outcome {
 
     private void compareCounts() {
         quiet();
-        all.values().stream()
-                .filter(it -> Boolean.TRUE.equals(it.belongs) && it.dueMillis == 0)
-                .forEach(it -> it.deliverableBy(latestMillis() + MAX_DISPATCH_MILLIS));
         QueueCounts counts = world.counts(queue);
         long least = all.values().stream().filter(it -> it.held() && !mayBeGone(it)).count();
         long most = all.values().stream().filter(it -> it.belongs == null || it.held()).count();

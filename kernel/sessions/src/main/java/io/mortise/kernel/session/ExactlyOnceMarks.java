@@ -11,6 +11,7 @@ import io.mortise.kernel.state.StateCodec;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
@@ -23,7 +24,9 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 
@@ -98,6 +101,54 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
         if (mark != null) {
             mark.noted(turn, topic.partition(partition), generation);
         }
+    }
+
+    /**
+     * Returns the offset from which a recovery would scan a partition, or {@link Long#MAX_VALUE}.
+     */
+    long markOf(PartitionKey partition) {
+        String key = key(partition);
+        return log.readable(key) ? log.with(key, from -> from == null ? Long.MAX_VALUE : from) : 0;
+    }
+
+    /** The inverse of {@link #key}. */
+    static PartitionKey partition(String key) {
+        int slash = key.indexOf('/');
+        return new PartitionKey(
+                new TopicId(UUID.fromString(key.substring(0, slash))),
+                Integer.parseInt(key.substring(slash + 1)));
+    }
+
+    /**
+     * Advances the marks of partitions without pending publishes, so that the next recovery does
+     * not scan the other records that have arrived since. No recovery may be running or due.
+     *
+     * @param background the serial executor on which this method is called
+     */
+    void advanceIdle(Executor background) {
+        if (!log.readable()) {
+            return;
+        }
+        Map<PartitionKey, Long> stored = new HashMap<>();
+        for (StateLog.Shard<Long> shard : log.shards()) {
+            log.each(shard, (key, from) -> stored.put(partition(key), from));
+        }
+        var turn = new LoopTurn(background, log.services().buffers());
+        stored.forEach(
+                (key, from) -> {
+                    Topic topic = log.services().topics().find(key.topic());
+                    Partition partition = topic == null ? null : topic.partition(key.index());
+                    if (partition != null) {
+                        // Read first: a publish that enters after the check gets at least this
+                        // offset.
+                        long least = Mark.least(partition);
+                        Mark mark = marks.get(key);
+                        if (least > from && (mark == null || mark.isIdle())) {
+                            write(turn, key, least, null);
+                        }
+                    }
+                });
+        turn.run();
     }
 
     private void write(LoopTurn turn, PartitionKey key, long from, @Nullable Mark first) {
@@ -196,6 +247,15 @@ final class ExactlyOnceMarks implements ExactlyOnceGate {
             }
             for (LoopTurn each : turns) {
                 each.loop().execute(() -> drain(each));
+            }
+        }
+
+        boolean isIdle() {
+            lock.lock();
+            try {
+                return older == 0 && younger == 0;
+            } finally {
+                lock.unlock();
             }
         }
 

@@ -14,7 +14,6 @@ import io.mortise.kernel.state.StateLog;
 import io.mortise.kernel.state.StateWriter;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Remedy;
-import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.netty.buffer.ByteBuf;
@@ -27,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,15 +108,13 @@ final class ExactlyOnceRecovery {
     }
 
     private CompletableFuture<Void> scan(String mark, long from) {
-        int slash = mark.indexOf('/');
-        Topic topic =
-                services.topics().find(new TopicId(UUID.fromString(mark.substring(0, slash))));
+        PartitionKey key = ExactlyOnceMarks.partition(mark);
+        Topic topic = services.topics().find(key.topic());
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (topic == null) {
             turn.loop().execute(() -> forget(mark, done));
         } else {
-            int index = Integer.parseInt(mark.substring(slash + 1));
-            new Scan(topic, index, from, done).begin();
+            new Scan(topic, key.index(), from, done).begin();
         }
         return done;
     }
@@ -176,7 +172,8 @@ final class ExactlyOnceRecovery {
                 damaged.clear();
                 noted = noted(partition);
                 end = partition.logEndOffset();
-                from = Math.max(mark, partition.logStartOffset());
+                // A mark is below the local start only after a restore or a power loss.
+                from = Math.max(mark, partition.localStartOffset());
                 new LogScan(
                                 partition,
                                 services.scheduler(),

@@ -7,8 +7,11 @@ import io.mortise.spi.broker.AddressFilter;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The filters that sessions have claimed with exclusive subscriptions. Thread-safe.
@@ -50,5 +53,17 @@ final class ExclusiveClaims {
                     sessions.remove(session);
                     return sessions.isEmpty() ? null : sessions;
                 });
+    }
+
+    /** Returns the keys of the sessions that have claimed a filter which passes a test. */
+    synchronized Set<String> holders(Predicate<String> filter) {
+        Set<String> found = new HashSet<>();
+        holders.forEach(
+                (claim, sessions) -> {
+                    if (filter.test(claim.substring(claim.indexOf('/') + 1))) {
+                        found.addAll(sessions);
+                    }
+                });
+        return found;
     }
 }

@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;
@@ -20,22 +19,16 @@ import java.util.Set;
  * taken. Confined to the session's event loop.
  */
 final class ExclusiveSubscriptions {
-    private final SessionHost host;
-    private final String session;
+    private final SessionBackend backend;
     private final Set<AddressFilter> current = HashSet.newHashSet(0);
 
-    /**
-     * Takes over the claims of a stored session.
-     *
-     * @param session the session's key in the session log
-     */
-    ExclusiveSubscriptions(SessionHost host, String session, List<Subscription> restored) {
-        this.host = host;
-        this.session = session;
+    /** Takes over the claims of a stored session. */
+    ExclusiveSubscriptions(SessionBackend backend, List<Subscription> restored) {
+        this.backend = backend;
         for (Subscription subscription : restored) {
             if (subscription.exclusive()) {
                 current.add(subscription.filter());
-                host.claims().retain(session, subscription.filter());
+                backend.retainClaim(subscription.filter());
             }
         }
     }
@@ -45,18 +38,11 @@ final class ExclusiveSubscriptions {
         if (current.contains(filter)) {
             return null;
         }
-        if (!host.allSessionsLoaded()) {
-            return new Refusal(
-                    Reason.NOT_READY,
-                    "exclusive subscriptions are unavailable while sessions are being recovered");
+        Refusal refusal = backend.claim(filter);
+        if (refusal == null) {
+            current.add(filter);
         }
-        if (!host.claims().tryRetain(session, filter)) {
-            return new Refusal(
-                    Reason.QUOTA_EXCEEDED,
-                    "another session has an exclusive subscription to '" + filter + "'");
-        }
-        current.add(filter);
-        return null;
+        return refusal;
     }
 
     /**
@@ -69,14 +55,14 @@ final class ExclusiveSubscriptions {
             return then;
         }
         return refusal -> {
-            host.claims().release(session, filter);
+            backend.releaseClaim(filter);
             then.completed(refusal);
         };
     }
 
     /** Gives up all references when the connection has ended. A stored session keeps its own. */
     void close() {
-        current.forEach(filter -> host.claims().release(session, filter));
+        current.forEach(backend::releaseClaim);
         current.clear();
     }
 }

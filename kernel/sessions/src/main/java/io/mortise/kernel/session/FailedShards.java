@@ -62,6 +62,18 @@ final class FailedShards {
         return recovering.get(log.shard(key).index) == 0 && log.readable(key);
     }
 
+    /** Advances the idle recovery marks, unless a failed shard still needs them. */
+    void advanceIdleMarks() {
+        background.execute(
+                () -> {
+                    if (log.readable()
+                            && log.shards().stream()
+                                    .allMatch(it -> recovering.get(it.index) == 0)) {
+                        marks.advanceIdle(background);
+                    }
+                });
+    }
+
     /** Called before a failed shard is reloaded. */
     void failed(StateLog.Shard<StoredSession> shard) {
         recovering.incrementAndGet(shard.index);

@@ -30,7 +30,26 @@ final class FilterStarts {
     /** Written in place of the number of offsets, after the replaced filters. */
     private static final int REPLACED = -1;
 
+    /**
+     * A history is written as the start of a filter that consists of this mark, the time, a slash
+     * and the real filter. No subscription has that text, so 0.6.0 ignores it.
+     */
+    private static final String HISTORY_MARK = "\0";
+
     private final Map<String, Start> byFilter = new HashMap<>();
+
+    private final Map<String, History> histories = HashMap.newHashMap(0);
+
+    /**
+     * The stored records that a replay from a time reads. Timestamps need not ascend, so each
+     * record before {@code ends} is checked.
+     */
+    private record History(long fromMillis, Start ends) {
+        boolean excludes(PartitionKey partition, RecordView record) {
+            return record.timestampMillis() < fromMillis
+                    && record.visibleAt() < ends.offsets.getOrDefault(partition, 0L);
+        }
+    }
 
     /**
      * Filters that were removed after newer ones were added. Their backlog is still delivered to a
@@ -124,12 +143,22 @@ final class FilterStarts {
         Start start = new Start(offsets);
         filters.forEach(filter -> byFilter.put(filter, start));
         filters.forEach(replaced::remove);
+        filters.forEach(histories::remove);
+    }
+
+    /** Withholds the records before {@code ends} that are older than a time from a filter. */
+    void limitHistory(String filter, long fromMillis, Map<PartitionKey, Long> ends) {
+        if (fromMillis > 0 && !ends.isEmpty()) {
+            histories.put(filter, new History(fromMillis, new Start(ends)));
+        }
     }
 
     void addAll(FilterStarts others) {
         byFilter.putAll(others.byFilter);
         others.byFilter.keySet().forEach(replaced::remove);
         replaced.addAll(others.replaced);
+        others.byFilter.keySet().forEach(histories::remove);
+        histories.putAll(others.histories);
     }
 
     void remove(String filter) {
@@ -138,11 +167,13 @@ final class FilterStarts {
             replaced.add(filter);
         } else {
             byFilter.remove(filter);
+            histories.remove(filter);
         }
     }
 
     void clear() {
         byFilter.clear();
+        histories.clear();
         replaced.clear();
     }
 
@@ -166,15 +197,25 @@ final class FilterStarts {
     }
 
     private boolean hasBegun(String filter, PartitionKey partition, RecordView record) {
+        History history = histories.get(filter);
+        if (history != null && history.excludes(partition, record)) {
+            return false;
+        }
+        return !byFilter.containsKey(filter) || record.visibleAt() >= offset(filter, partition);
+    }
+
+    /** Returns a filter's start in a partition, or 0 if it has none. */
+    long offset(String filter, PartitionKey partition) {
         Start start = byFilter.get(filter);
-        return start == null || record.visibleAt() >= start.offsets.getOrDefault(partition, 0L);
+        return start == null ? 0 : start.offsets.getOrDefault(partition, 0L);
     }
 
     /**
      * Returns true if a session that resumes at these positions needs none of the start offsets.
      */
     boolean areReachedBy(SavedPositions positions, PositionTable table) {
-        return byFilter.values().stream()
+        return Stream.concat(
+                        byFilter.values().stream(), histories.values().stream().map(History::ends))
                 .distinct()
                 .allMatch(start -> start.isReachedBy(positions, table));
     }
@@ -185,6 +226,11 @@ final class FilterStarts {
         byFilter.forEach(
                 (filter, start) ->
                         byStart.computeIfAbsent(start, _ -> new ArrayList<>()).add(filter));
+        histories.forEach(
+                (filter, history) ->
+                        byStart.put(
+                                history.ends,
+                                List.of(HISTORY_MARK + history.fromMillis + "/" + filter)));
         byStart.forEach(
                 (start, filters) -> {
                     writeFilters(out, filters);
@@ -220,7 +266,12 @@ final class FilterStarts {
             for (int i = count; i > 0; i--) {
                 offsets.put(SessionFields.readPartition(in), in.readLong());
             }
-            add(filters, offsets);
+            if (filters.size() == 1 && filters.getFirst().startsWith(HISTORY_MARK)) {
+                String[] parts = filters.getFirst().substring(1).split("/", 2);
+                limitHistory(parts[1], Long.parseLong(parts[0]), offsets);
+            } else {
+                add(filters, offsets);
+            }
         }
     }
 }

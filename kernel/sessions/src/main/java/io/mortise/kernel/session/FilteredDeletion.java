@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -12,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -83,11 +83,7 @@ final class FilteredDeletion {
 
     private void awaitPending(int maxRemaining) {
         while (pending.size() > maxRemaining) {
-            try {
-                deleted += pending.remove().join() ? 1 : 0;
-            } catch (CompletionException failed) {
-                throw failed.getCause() instanceof RefusedException refused ? refused : failed;
-            }
+            deleted += Stages.join(pending.remove()) ? 1 : 0;
         }
     }
 }

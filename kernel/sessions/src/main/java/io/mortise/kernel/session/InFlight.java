@@ -8,7 +8,6 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
-import io.mortise.spi.queue.QueueConsumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +54,7 @@ final class InFlight {
      * The group consumer of each message of a shared subscription. Such a message stores its
      * delivery tag in place of the offset.
      */
-    private @Nullable QueueConsumer @Nullable [] groups;
+    private @Nullable GroupConsumer @Nullable [] groups;
 
     /** The retained messages in flight, by packet identifier. */
     private @Nullable Map<Integer, RetainedPlace> retained;
@@ -145,23 +144,23 @@ final class InFlight {
      *
      * @param tag the delivery tag that the group's queue assigned
      */
-    int addShared(QueueConsumer group, long tag) {
+    int addShared(GroupConsumer group, long tag) {
         int id = add(SENT, 1, null, tag);
         if (groups == null) {
-            groups = new @Nullable QueueConsumer[identifiers.length];
+            groups = new @Nullable GroupConsumer[identifiers.length];
         }
         groups[find(id)] = group;
         return id;
     }
 
     /** Returns the group consumer of a message, or null if it is not from a shared subscription. */
-    @Nullable QueueConsumer group(int slot) {
+    @Nullable GroupConsumer group(int slot) {
         return groups == null ? null : groups[slot];
     }
 
     /** Returns the groups that have a message in flight. */
-    Set<QueueConsumer> groups() {
-        Set<QueueConsumer> found = new HashSet<>();
+    Set<GroupConsumer> groups() {
+        Set<GroupConsumer> found = new HashSet<>();
         for (int i = 0; groups != null && i < groups.length; i++) {
             if (groups[i] != null) {
                 found.add(groups[i]);
@@ -220,7 +219,7 @@ final class InFlight {
         long[] oldOffsets = offsets;
         long[] oldVisibleAt = visibleAt;
         @Nullable PartitionKey[] oldPartitions = partitions;
-        @Nullable QueueConsumer[] oldGroups = groups;
+        @Nullable GroupConsumer[] oldGroups = groups;
         int length = Math.max(8, 2 * oldIds.length); // Doubling causes no new slot collisions.
         identifiers = new int[length];
         states = new byte[length];
@@ -228,7 +227,7 @@ final class InFlight {
         offsets = new long[length];
         visibleAt = new long[length];
         partitions = new @Nullable PartitionKey[length];
-        groups = oldGroups == null ? null : new @Nullable QueueConsumer[length];
+        groups = oldGroups == null ? null : new @Nullable GroupConsumer[length];
         for (int i = 0; i < oldIds.length; i++) {
             if (oldIds[i] != 0) {
                 int slot = oldIds[i] & length - 1;

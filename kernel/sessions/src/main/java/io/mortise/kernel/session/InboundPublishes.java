@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 final class InboundPublishes {
     private final InboundIdentifiers identifiers = new InboundIdentifiers();
     private final Map<Integer, Place> resumed;
-    private final SessionHost host;
+    private final SessionRegistry host;
     private final LoopContext context;
     private final Journal journal;
     private final PublishingClient publisher;
@@ -51,7 +51,7 @@ final class InboundPublishes {
      * @param onFailure closes the connection if the outcome of a publish is unknown
      */
     InboundPublishes(
-            SessionHost host,
+            SessionRegistry host,
             LoopContext context,
             Journal journal,
             PublishingClient publisher,
@@ -89,15 +89,25 @@ final class InboundPublishes {
             if (identifiers.settled(identifier)) {
                 context.turn.loop().execute(() -> callback.completed(null));
             }
+            return;
+        }
+        // Checked only now, because a client reuses the identifier of a refused retransmission.
+        boolean deletes = message.retained() && !message.payload().isReadable();
+        Refusal full =
+                deletes ? null : host.metadata().checkStorage(publisher.principal().tenant());
+        if (full != null) {
+            message.payload().release();
+            context.turn.loop().execute(() -> identifiers.end(identifier, full));
         } else if (journal.kept()) {
             publishKept(clientId, identifier, message);
         } else {
-            context.publisher.publish(
-                    publisher,
-                    message,
-                    null,
-                    refusal -> identifiers.end(identifier, refusal),
-                    null);
+            context.publisher()
+                    .publish(
+                            publisher,
+                            message,
+                            null,
+                            refusal -> identifiers.end(identifier, refusal),
+                            null);
         }
     }
 
@@ -189,7 +199,7 @@ final class InboundPublishes {
         ExactlyOnceId id = new ExactlyOnceId(incarnation, number, identifier, clientId);
         Noted noted = new Noted(identifier, number);
         underWay++;
-        context.publisher.publish(publisher, message, id.encode(), noted::completed, noted);
+        context.publisher().publish(publisher, message, id.encode(), noted::completed, noted);
     }
 
     /** One pending publish of a persistent session. */

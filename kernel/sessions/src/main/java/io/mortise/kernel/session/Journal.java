@@ -3,23 +3,33 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.state.StateWriter;
 import io.mortise.spi.Refusal;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Executor;
 
 /**
  * Appends one session's events to the session log, so that its state outlives the connection.
  * Discards the events of a session that is not persistent. Confined to the session's event loop.
  */
 final class Journal {
-    private final StateWriter<StoredSession> writer;
+    /** The destination of a persistent session's events. */
+    interface Store {
+        void append(ByteBuf event, @Nullable Confirmation then);
+
+        void settle(Runnable then);
+    }
+
+    private final Store store;
+    private final Executor loop;
     private final String key;
     private final boolean kept;
 
-    Journal(StateWriter<StoredSession> writer, String key, boolean kept) {
-        this.writer = writer;
+    Journal(Store store, Executor loop, String key, boolean kept) {
+        this.store = store;
+        this.loop = loop;
         this.key = key;
         this.kept = kept;
     }
@@ -37,7 +47,7 @@ final class Journal {
     /** Appends an event without waiting for the result. */
     void note(ByteBuf event) {
         if (kept) {
-            writer.append(key, event, null);
+            store.append(event, null);
         }
     }
 
@@ -47,9 +57,9 @@ final class Journal {
      */
     void note(ByteBuf event, Confirmation then) {
         if (kept) {
-            writer.append(key, event, then::completed);
+            store.append(event, then);
         } else {
-            writer.turn().loop().execute(() -> then.completed(null));
+            loop.execute(() -> then.completed(null));
         }
     }
 
@@ -58,7 +68,7 @@ final class Journal {
      */
     void settle(Runnable then) {
         if (kept) {
-            writer.settle(key, then);
+            store.settle(then);
         } else {
             then.run();
         }

@@ -214,10 +214,8 @@ final class NotedDeliveries {
             find(entry, retained.partition(), retained.offset());
             return;
         }
-        RetainedMessage now = session.retainedMessages().at(session.tenant(), retained.address());
-        boolean same =
-                now != null && now.isAt(retained.partition(), retained.epoch(), retained.offset());
-        if (!same || now.cleared()) {
+        RetainedMessage now = session.retainedMessages().at(session.tenant(), retained);
+        if (now == null) {
             find(entry, retained.partition(), retained.offset()); // Its topic may still have it.
             return;
         }

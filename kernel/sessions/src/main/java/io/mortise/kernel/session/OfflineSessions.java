@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -114,6 +115,22 @@ final class OfflineSessions {
             }
         }
         all.forEach(this::disconnected);
+    }
+
+    /**
+     * Appends events to a session unless it has an owner. Must be called on the background
+     * executor.
+     */
+    void changeIfIdle(String key, Function<@Nullable StoredSession, List<ByteBuf>> events) {
+        Job job = new Job(key);
+        if (slots.claimIdle(key, job)) {
+            try {
+                log.pin(key, job);
+                log.with(key, events).forEach(job::append);
+            } finally {
+                job.release();
+            }
+        }
     }
 
     private LoopContext acquire() {
@@ -405,15 +422,16 @@ final class OfflineSessions {
         TenantId tenant = from.principal().tenant();
         LoopContext context = contexts.acquire(tenant, background);
         long now = services.clock().wallMillis();
-        context.publisher.publish(
-                from,
-                SingleMessage.decode(Unpooled.wrappedBuffer(will), now),
-                null,
-                refusal -> {
-                    contexts.release(tenant, context);
-                    callback.completed(refusal);
-                },
-                null);
+        context.publisher()
+                .publish(
+                        from,
+                        SingleMessage.decode(Unpooled.wrappedBuffer(will), now),
+                        null,
+                        refusal -> {
+                            contexts.release(tenant, context);
+                            callback.completed(refusal);
+                        },
+                        null);
     }
 
     /** Publishes a will on behalf of a disconnected client. */

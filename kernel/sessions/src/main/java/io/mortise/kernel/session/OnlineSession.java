@@ -10,10 +10,8 @@ import io.mortise.kernel.delivery.feed.CatchUpReader.Outcome;
 import io.mortise.kernel.delivery.feed.ClientSubscriber;
 import io.mortise.kernel.delivery.feed.Feed;
 import io.mortise.kernel.delivery.feed.Target;
-import io.mortise.kernel.delivery.loop.ClientPublisher;
 import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.message.LogPosition;
-import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -30,16 +28,16 @@ import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.broker.Subscription;
-import io.mortise.spi.queue.QueueConsumer;
+import io.mortise.spi.broker.Unsubscription;
 import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A connected session. Live messages come from the feeds. If the receiver cannot accept one, or its
@@ -48,19 +46,13 @@ import java.util.Map;
  * the session's event loop.
  */
 final class OnlineSession
-        implements Session, ClientSubscriber, CatchUpReader.Receiver, ClientPublisher.Client {
-    /** Notified when the session has detached from the feeds of its event loop. */
-    @FunctionalInterface
-    interface EndListener {
-        void ended(OnlineSession session, End end);
-    }
-
+        implements Session,
+                ClientSubscriber,
+                CatchUpReader.Receiver,
+                SessionBackend.Client,
+                SessionHolder {
     private final SessionHost host;
-    private final EndListener endListener;
-
-    /** Called whenever the session is found to be behind in only a few partitions. */
-    private final Runnable onNearlyCaughtUp;
-
+    private final SessionBackend backend;
     private final LoopContext context;
     private final SessionRequest request;
     private final Receiver receiver;
@@ -71,14 +63,12 @@ final class OnlineSession
     private final InFlight inFlight;
     private final Outgoing outgoing;
     private final ReadingPlaces places;
-    private final ClientPublisher publisher;
-    private final InboundPublishes inbound;
+    private final SessionPublisher publisher;
     private final RetainedDelivery retained;
     private final Subscribing subscribing;
     private final NotedDeliveries noted;
     private final PositionSaver saver;
     private final SharedSubscriptions shared;
-    private final SessionGauges.Connected counted;
 
     /** Subscription changes that wait for the client's earlier publishes. */
     private final ArrayDeque<Runnable> pendingChanges = new ArrayDeque<>(0);
@@ -92,41 +82,36 @@ final class OnlineSession
 
     OnlineSession(
             SessionHost host,
-            EndListener endListener,
-            Runnable onNearlyCaughtUp,
+            SessionBackend backend,
             LoopContext context,
             SessionRequest request,
             Receiver receiver,
-            Journal journal,
             ResumedState resumed) {
         this.host = host;
-        this.endListener = endListener;
-        this.onNearlyCaughtUp = onNearlyCaughtUp;
+        this.backend = backend;
+
         this.context = context;
         this.request = request;
         this.receiver = receiver;
-        this.journal = journal;
+        this.journal = backend.journal();
         this.resumed = resumed;
         this.clientId = request.clientId().getBytes(UTF_8);
         this.inFlight = new InFlight(request.receiveMaximum());
-        this.publisher = new ClientPublisher(context, this);
-        this.inbound =
-                new InboundPublishes(
-                        host, context, journal, publisher, resumed, this::letGo, this::fail);
+        this.publisher = backend.publisher(this);
         this.subscriptions =
                 new SessionSubscriptions(
                         this, context.delivery, PositionSaver.MAX_PARTITIONS_WITHOUT_TABLE);
         this.noted = new NotedDeliveries(this, inFlight, journal);
         this.outgoing = new Outgoing(receiver, host.counters(), journal, inFlight, noted, resumed);
         this.places = new ReadingPlaces(this, subscriptions, resumed, journal);
-        this.retained = new RetainedDelivery(this, journal, inFlight, places);
+        this.retained = new RetainedDelivery(this, journal, inFlight, places, publisher.sequence());
         this.shared =
                 new SharedSubscriptions(
                         this,
-                        host.groups(),
+                        backend.groups(),
                         inFlight,
                         new SharedExactlyOnce(this, journal, noted, this::letGo));
-        this.saver = new PositionSaver(this, places, resumed, journal, host.tables());
+        this.saver = new PositionSaver(this, places, resumed, journal, host);
         this.subscribing =
                 new Subscribing(
                         this,
@@ -135,11 +120,9 @@ final class OnlineSession
                         places,
                         saver,
                         retained,
-                        journal,
+                        backend,
                         host,
                         resumed.subscriptions());
-
-        this.counted = host.gauges().connected();
     }
 
     // Identity and accessors.
@@ -221,16 +204,37 @@ final class OnlineSession
         return subscriptions;
     }
 
+    FilterForms filterForms() {
+        return resumed.filterForms();
+    }
+
     FilterStarts filterStarts() {
         return resumed.filterStarts();
     }
 
-    /** Returns all subscriptions, including shared ones, sorted by filter. */
-    List<Subscription> subscribedTo() {
-        List<Subscription> all = new ArrayList<>(subscriptions.all());
-        all.addAll(shared.all());
-        all.sort(Comparator.comparing(it -> it.filter().text()));
-        return all;
+    @Override
+    public CompletableFuture<@Nullable StoredSession> snapshot() {
+        var result = new CompletableFuture<@Nullable StoredSession>();
+        if (!context.turn.execute(() -> result.complete(started && !closed ? capture() : null))) {
+            result.complete(null);
+        }
+        return result;
+    }
+
+    private StoredSession capture() {
+        var now = new StoredSession();
+        now.principal = principal();
+        now.host = host();
+        Stream.concat(subscriptions.all().stream(), shared.all().stream())
+                .sorted(Comparator.comparing(it -> it.filter().text()))
+                .forEach(it -> now.subscriptions.put(it.filter().text(), it));
+        now.replacePositions(new SavedPositions(PositionTable.NONE.id(), places.positionsBehind()));
+        now.filterStarts.addAll(filterStarts());
+        inFlight.each(
+                (id, state, qos, partition, place) ->
+                        now.outbound.put(
+                                id, new StoredSession.Outbound(state, qos, partition, place)));
+        return now;
     }
 
     @Nullable Subscription sharedSubscription(AddressFilter filter) {
@@ -264,12 +268,12 @@ final class OnlineSession
 
     @Override
     public void publishExactlyOnce(int identifier, Message message, PublishCallback callback) {
-        inbound.publish(request.clientId(), identifier, message, callback);
+        publisher.publishExactlyOnce(identifier, message, callback);
     }
 
     @Override
     public void release(int identifier, ReleaseCallback callback) {
-        inbound.release(identifier, callback);
+        publisher.release(identifier, callback);
     }
 
     @Override
@@ -333,17 +337,17 @@ final class OnlineSession
         }
     }
 
-    /** Returns the positions in all partitions in which the session is behind. */
-    Map<PartitionKey, LogPosition> positionsBehind() {
-        return places.positionsBehind();
-    }
-
     @Override
     public void subscribe(List<Subscription> asked, SubscribeCallback callback) {
         ReplayStarts starts =
                 ReplayStarts.find(
-                        context.delivery, subscriptions, this::closed, asked, publisher.sequence());
-        changeSubscriptions(() -> subscribing.subscribe(asked, starts, callback));
+                        context.delivery,
+                        subscriptions,
+                        this::closed,
+                        asked,
+                        publisher.sequence(),
+                        host);
+        changeSubscriptions(asked, () -> subscribing.subscribe(asked, starts, callback));
     }
 
     /** Called when a replay has moved the session's positions back. */
@@ -353,12 +357,17 @@ final class OnlineSession
 
     @Override
     public void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback) {
-        changeSubscriptions(() -> subscribing.unsubscribe(filters, callback));
+        changeSubscriptions(List.of(), () -> subscribing.unsubscribe(filters, callback));
     }
 
-    private void changeSubscriptions(Runnable change) {
+    @Override
+    public void withdraw(List<Unsubscription> requests, UnsubscribeCallback callback) {
+        changeSubscriptions(List.of(), () -> subscribing.withdraw(requests, callback));
+    }
+
+    private void changeSubscriptions(List<Subscription> asked, Runnable change) {
         pendingChanges.add(change);
-        publisher.runInOrder(this, this::applyNextChange);
+        publisher.runInOrder(this, asked, this::applyNextChange);
     }
 
     private void applyNextChange() {
@@ -371,13 +380,8 @@ final class OnlineSession
 
     /** Updates the gauges with the current number of subscriptions. */
     void countSubscriptions() {
-        counted.subscriptions(subscriptions.size(), shared.size());
+        backend.count(subscriptions.size(), shared.size());
         host.warnings().counted(id(), subscriptions.size(), shared.size());
-    }
-
-    /** Removes the session from the gauges of connected sessions. */
-    void uncount() {
-        counted.close();
     }
 
     // Live delivery.
@@ -491,7 +495,7 @@ final class OnlineSession
         }
         context.delivery.endRun();
         if (places.partitionsBehind() <= ResumeThrottle.FREE_PARTITIONS) {
-            onNearlyCaughtUp.run();
+            backend.nearlyCaughtUp();
         }
     }
 
@@ -537,7 +541,8 @@ final class OnlineSession
      * Closes the session because its journal cannot be written, so nothing more may be
      * acknowledged.
      */
-    void fail(Refusal refusal) {
+    @Override
+    public void fail(Refusal refusal) {
         end(refusal, End.ABNORMAL);
     }
 
@@ -561,7 +566,7 @@ final class OnlineSession
         if (slot < 0) {
             return;
         }
-        QueueConsumer group = inFlight.group(slot);
+        GroupConsumer group = inFlight.group(slot);
         if (group != null) {
             group.acknowledge(inFlight.tag(slot));
         } else if (inFlight.known(slot)) {
@@ -639,7 +644,7 @@ final class OnlineSession
         }
         closed = true;
         how = end;
-        uncount();
+        backend.closing(end);
         if (reason != null) {
             receiver.closed(reason);
             if (reason.reason() == Reason.TAKEN_OVER) {
@@ -659,24 +664,27 @@ final class OnlineSession
         letGo();
     }
 
-    /**
-     * Releases the closed session once all its publishes have an offset or were refused. Otherwise
-     * the next connection could overtake them, or treat a retransmission as a new message.
-     */
+    /** Releases the closed session once its publishes and events are settled. */
     private void letGo() {
-        if (closed && !lettingGo && inbound.underWay() == 0 && !shared.isTransferring()) {
+        if (closed && !lettingGo && !shared.isTransferring()) {
             lettingGo = true;
             publisher.settle(() -> journal.settle(this::ended));
         }
     }
 
     private void ended() {
-        releaseClaims();
-        endListener.ended(this, how);
+        subscribing.releaseClaims();
+        backend.ended(how);
     }
 
-    /** Gives up this connection's references to exclusive claims. */
-    void releaseClaims() {
+    /** Called in place of closing if the event loop has terminated. */
+    void abandoned() {
+        backend.closing(End.ABNORMAL);
         subscribing.releaseClaims();
+    }
+
+    /** See {@link SharedExactlyOnce#isTransferring}. */
+    boolean isTransferring() {
+        return shared.isTransferring();
     }
 }

@@ -38,10 +38,12 @@ final class PositionSaver {
     private final ReadingPlaces places;
     private final ResumedState resumed;
     private final Journal journal;
-    private final PositionTables tables;
+    private final SessionHost host;
+    private final SharedTables tables;
     private final Clock clock;
     private long savedAtNanos;
     private boolean savesWhenIdle;
+    private boolean awaitsSave;
 
     /**
      * The partitions in which a message may have matched after the saved position. Null if that is
@@ -54,12 +56,13 @@ final class PositionSaver {
             ReadingPlaces places,
             ResumedState resumed,
             Journal journal,
-            PositionTables tables) {
+            SessionHost host) {
         this.session = session;
         this.places = places;
         this.resumed = resumed;
         this.journal = journal;
-        this.tables = tables;
+        this.host = host;
+        this.tables = host.tables();
         this.clock = session.context().delivery.services().clock();
         this.savedAtNanos = clock.nanoTime();
         this.matched = resumed.hasImplicitPositions() ? new HashSet<>() : null;
@@ -96,7 +99,15 @@ final class PositionSaver {
 
     void acknowledged() {
         checkIdle();
-        if (journal.kept() && clock.nanoTime() - savedAtNanos > EVERY_NANOS && !repeatsSearch()) {
+        if (journal.kept() && clock.nanoTime() - savedAtNanos > EVERY_NANOS && !awaitsSave) {
+            awaitsSave = true;
+            host.whenSaveIsDue(session.context().turn, this::savePeriodically);
+        }
+    }
+
+    private void savePeriodically() {
+        awaitsSave = false;
+        if (!session.closed() && !repeatsSearch()) {
             savedAtNanos = clock.nanoTime();
             save(false);
         }

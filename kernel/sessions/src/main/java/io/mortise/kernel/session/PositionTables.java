@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * created with the first table. The heap holds each tenant's newest table and a few recently read
  * ones. Sessions may use a table only once it is durable. Thread-safe.
  */
-final class PositionTables {
+final class PositionTables implements SharedTables {
     private static final Logger LOG = LoggerFactory.getLogger(PositionTables.class);
     private static final String TOPIC = "__mortise_position_tables";
 
@@ -44,9 +44,9 @@ final class PositionTables {
      * The number of positions that a session may have ahead of its table before they count towards
      * a renewal.
      */
-    private static final int FREE_POSITIONS = 16;
+    static final int FREE_POSITIONS = 16;
 
-    private static final int MAX_CACHED = 32;
+    static final int MAX_CACHED = 32;
 
     private final DeliveryServices services;
     private final StateLog<Location> log;
@@ -107,7 +107,8 @@ final class PositionTables {
     }
 
     /** Returns a table that is at least as new as any that was loaded for the tenant. */
-    synchronized PositionTable newest(TenantId tenant) {
+    @Override
+    public synchronized PositionTable newest(TenantId tenant) {
         return of(tenant).table;
     }
 
@@ -118,7 +119,9 @@ final class PositionTables {
      * @param stored the number of explicit positions that a current table would have avoided
      * @param lasting false if the session is about to save its positions again
      */
-    synchronized void outdated(TenantId tenant, PositionTable table, int stored, boolean lasting) {
+    @Override
+    public synchronized void outdated(
+            TenantId tenant, PositionTable table, int stored, boolean lasting) {
         Newest current = of(tenant);
         if (current.renewing || current.table.id() != table.id()) {
             return;
@@ -188,7 +191,8 @@ final class PositionTables {
      * Loads a table. The future fails with a {@link RefusedException} if the table cannot be read
      * now.
      */
-    CompletableFuture<PositionTable> load(TenantId tenant, long id) {
+    @Override
+    public CompletableFuture<PositionTable> load(TenantId tenant, long id) {
         PositionTable cached = cached(id);
         if (cached != null) {
             return CompletableFuture.completedFuture(cached);

@@ -67,7 +67,8 @@ final class ReplayStarts {
             SessionSubscriptions subscriptions,
             BooleanSupplier closed,
             List<Subscription> asked,
-            PublishSequence requests) {
+            PublishSequence requests,
+            SessionHost host) {
         List<Subscription> replays = asked.stream().filter(it -> it.replay() != null).toList();
         if (replays.isEmpty()) {
             return null;
@@ -75,7 +76,7 @@ final class ReplayStarts {
         var starts = new ReplayStarts(delivery, subscriptions, closed);
         replays.forEach(starts::plan);
         requests.hold();
-        delivery.turn().execute(() -> starts.searchNext(requests));
+        host.whenCurrent(delivery.turn(), () -> starts.searchNext(requests));
         return starts;
     }
 
@@ -138,8 +139,7 @@ final class ReplayStarts {
                     isNamedBy(search.subscription, topic) ? Math.min(start.value(), end) : end);
             return true;
         }
-        long millis =
-                start.kind() == ReplayStart.Kind.AGE ? nowMillis - start.value() : start.value();
+        long millis = startMillis(search.subscription);
         if (millis <= 0 || end <= partition.logStartOffset()) {
             found(search, 0);
             return true;
@@ -180,5 +180,14 @@ final class ReplayStarts {
      */
     long offset(Subscription subscription, PartitionKey partition) {
         return offsets.getOrDefault(subscription, Map.of()).getOrDefault(partition, 0L);
+    }
+
+    /** Returns the time at which a replay begins. It is not positive if there is no such time. */
+    long startMillis(Subscription subscription) {
+        ReplayStart start = Objects.requireNonNull(subscription.replay());
+        if (start.kind() == ReplayStart.Kind.OFFSET) {
+            return 0;
+        }
+        return start.kind() == ReplayStart.Kind.AGE ? nowMillis - start.value() : start.value();
     }
 }

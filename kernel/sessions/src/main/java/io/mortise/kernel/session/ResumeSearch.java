@@ -48,7 +48,7 @@ final class ResumeSearch {
 
     private final TenantId tenant;
     private final DeliveryServices services;
-    private final PositionTables tables;
+    private final SharedTables tables;
     private final LevelIndex index;
 
     // Guarded by this.
@@ -74,7 +74,7 @@ final class ResumeSearch {
         }
     }
 
-    ResumeSearch(TenantId tenant, DeliveryServices services, PositionTables tables) {
+    ResumeSearch(TenantId tenant, DeliveryServices services, SharedTables tables) {
         this.tenant = tenant;
         this.services = services;
         this.tables = tables;

@@ -51,7 +51,7 @@ final class ResumeThrottle {
                     "too many sessions with filters over many topics are resuming; connect again");
 
     private final DeliveryServices services;
-    private final PositionTables tables;
+    private final SharedTables tables;
     private final Map<TenantId, ResumeSearch> searches = new ConcurrentHashMap<>();
 
     // Guarded by this.
@@ -59,7 +59,7 @@ final class ResumeThrottle {
     private final SequencedSet<Permit> held = new LinkedHashSet<>();
     private long heldPartitions;
 
-    ResumeThrottle(DeliveryServices services, PositionTables tables) {
+    ResumeThrottle(DeliveryServices services, SharedTables tables) {
         this.services = services;
         this.tables = tables;
     }

@@ -10,6 +10,7 @@ import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.kernel.session.StoredSession.Position;
 import io.mortise.spi.broker.Subscription;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class ResumedState {
     private final List<Subscription> subscriptions;
     private final SavedPositions positions;
     private final FilterStarts filterStarts = new FilterStarts();
+    private final FilterForms filterForms = new FilterForms();
     private final Map<PartitionKey, Set<Long>> finished = new HashMap<>();
     private final Map<Integer, Outbound> outbound = new LinkedHashMap<>();
     private final Map<Integer, Place> inbound;
@@ -52,6 +54,7 @@ final class ResumedState {
         this.expirySeconds = expirySeconds;
         this.positions = stored.savedPositions();
         filterStarts.addAll(stored.filterStarts);
+        filterForms.putAll(stored.filterForms);
         stored.positions.forEach(this::copy);
         inOrderOfSending(stored).forEach(id -> copy(id, stored.outbound.get(id)));
     }
@@ -64,6 +67,14 @@ final class ResumedState {
     /** Creates a snapshot of a stored session. The caller must hold the shard's lock. */
     static ResumedState of(StoredSession stored, long expirySeconds) {
         return new ResumedState(true, stored.incarnation, stored, expirySeconds);
+    }
+
+    /** Returns the state of a session that another node has opened. */
+    static ResumedState read(ByteBuf in, long expirySeconds) {
+        long incarnation = in.readLong();
+        return in.isReadable()
+                ? of(SessionWire.getState(in), expirySeconds)
+                : fresh(incarnation, expirySeconds);
     }
 
     private void copy(PartitionKey partition, Position position) {
@@ -125,6 +136,11 @@ final class ResumedState {
     /** Returns the connection's own copy of the filter starts, which the connection updates. */
     FilterStarts filterStarts() {
         return filterStarts;
+    }
+
+    /** Returns the connection's own copy of the filter forms. */
+    FilterForms filterForms() {
+        return filterForms;
     }
 
     /** Supplies the table that the positions refer to. */

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.append.PublishSequence;
 import io.mortise.kernel.delivery.feed.Feed;
 import io.mortise.kernel.delivery.feed.Target;
 import io.mortise.kernel.delivery.message.RecordView;
@@ -59,12 +60,28 @@ final class RetainedDelivery {
          */
         private @Nullable String next;
 
+        /** Not null while a page is being fetched, and run when it has arrived. */
+        private @Nullable Runnable onPage;
+
         private Wish(Subscription subscription, boolean isNew) {
             this.subscription = subscription;
             this.isNew = isNew;
         }
 
+        /**
+         * Runs a task once the search has begun. A subscription is not confirmed earlier, because
+         * the messages that are found supersede older ones.
+         */
+        void whenSearched(Runnable task) {
+            if (onPage == null) {
+                task.run();
+            } else {
+                onPage = task;
+            }
+        }
+
         private void continueWith(RetainedIndex.Page found) {
+            sequence = next == null ? found.sequence() : sequence;
             page = found.messages().iterator();
             next = found.next();
         }
@@ -92,6 +109,7 @@ final class RetainedDelivery {
     private final Journal journal;
     private final InFlight inFlight;
     private final ReadingPlaces places;
+    private final PublishSequence requests;
     private final RecordView view = new RecordView();
 
     /** The next messages to send. */
@@ -105,8 +123,19 @@ final class RetainedDelivery {
 
     private boolean loading;
 
+    /**
+     * The searches whose first page is being fetched. The client's later publishes wait for them,
+     * or they could be found as retained messages.
+     */
+    private int beginning;
+
     RetainedDelivery(
-            OnlineSession session, Journal journal, InFlight inFlight, ReadingPlaces places) {
+            OnlineSession session,
+            Journal journal,
+            InFlight inFlight,
+            ReadingPlaces places,
+            PublishSequence requests) {
+        this.requests = requests;
         this.session = session;
         this.places = places;
         this.journal = journal;
@@ -123,12 +152,8 @@ final class RetainedDelivery {
         Wish wish = new Wish(subscription, isNew);
         RetainHandling handling = subscription.retainHandling();
         if (handling == RetainHandling.SEND || handling == RetainHandling.SEND_IF_NEW && isNew) {
-            RetainedIndex.Page first =
-                    session.retainedMessages()
-                            .matching(session.tenant(), subscription.filter(), null);
-            if (!first.messages().isEmpty() || first.next() != null) {
-                wish.sequence = first.sequence();
-                wish.continueWith(first);
+            search(wish);
+            if (wish.onPage != null || wish.page.hasNext() || wish.next != null) {
                 searches = searches == null ? new LinkedHashMap<>() : searches;
                 searches.putLast(subscription.filter(), wish); // replaces an unfinished search
                 fill();
@@ -137,10 +162,50 @@ final class RetainedDelivery {
         return wish;
     }
 
+    private void search(Wish wish) {
+        RetainedIndex.Page found =
+                session.retainedMessages()
+                        .matching(
+                                session.tenant(),
+                                wish.subscription.filter(),
+                                wish.next,
+                                session.context().turn,
+                                page -> fetched(wish, page));
+        if (found == null) {
+            wish.onPage = () -> {};
+            if (wish.next == null && beginning++ == 0) {
+                requests.hold();
+            }
+        } else {
+            wish.continueWith(found);
+        }
+    }
+
+    private void fetched(Wish wish, RetainedIndex.Page page) {
+        Runnable then = Objects.requireNonNull(wish.onPage);
+        wish.onPage = null;
+        boolean first = wish.next == null;
+        wish.continueWith(page);
+        then.run();
+        if (first && beginning > 0 && --beginning == 0) {
+            requests.release();
+        }
+        session.proceed();
+    }
+
+    private boolean awaitsPage() {
+        return searches != null
+                && !searches.isEmpty()
+                && searches.firstEntry().getValue().onPage != null;
+    }
+
     /** Refills the items to send, searching at most one more page. */
     private void fill() {
         boolean searched = false;
-        while (searches != null && !searches.isEmpty() && items.size() < MAX_ITEMS) {
+        while (searches != null
+                && !searches.isEmpty()
+                && items.size() < MAX_ITEMS
+                && !awaitsPage()) {
             Wish wish = searches.firstEntry().getValue();
             if (wish.page.hasNext()) {
                 items.add(new Item(wish.page.next(), wish));
@@ -150,9 +215,7 @@ final class RetainedDelivery {
                 return;
             } else {
                 searched = true;
-                wish.continueWith(
-                        session.retainedMessages()
-                                .matching(session.tenant(), wish.subscription.filter(), wish.next));
+                search(wish);
             }
         }
     }
@@ -222,6 +285,10 @@ final class RetainedDelivery {
         items.forEach(this::forget);
         items.clear();
         searches = null;
+        if (beginning > 0) {
+            beginning = 0;
+            requests.release();
+        }
     }
 
     /** Frees the identifier of an item that was never sent. */
@@ -239,7 +306,7 @@ final class RetainedDelivery {
         }
         if (!items.isEmpty()) {
             reserveAhead();
-        } else if (!done()) {
+        } else if (!done() && !awaitsPage()) {
             session.proceed();
         }
         view.clear();
@@ -270,9 +337,7 @@ final class RetainedDelivery {
         RetainedMessage message = item.message;
         if (SysTopics.made(
                 message)) { // Live $SYS updates do not wait for it, so it may be outdated.
-            message =
-                    Objects.requireNonNull(
-                            session.retainedMessages().at(session.tenant(), message.address()));
+            message = session.retainedMessages().current(session.tenant(), message);
         }
         byte[] bytes = item.loaded == null ? message.bytes : item.loaded;
         if (bytes == null) {

@@ -3,7 +3,10 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.TenantId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -165,5 +168,39 @@ final class RetainedMessage {
         return sameAs(read(key, Unpooled.wrappedBuffer(copy), Function.identity()))
                 ? Arrays.copyOfRange(copy, HEADER_BYTES, copy.length)
                 : null;
+    }
+
+    /** Returns an entry that only identifies a message of another node. */
+    static RetainedMessage at(TenantId tenant, RetainedPlace place) {
+        return new RetainedMessage(
+                StateLog.key(tenant, place.address()),
+                place.partition(),
+                place.epoch(),
+                place.offset(),
+                0,
+                0);
+    }
+
+    /** Encodes this entry for another node, without the message's bytes. */
+    void writeEntry(ByteBuf out) {
+        partition
+                .write(Wire.putText(out, key))
+                .writeInt(epoch)
+                .writeLong(offset)
+                .writeInt(sizeBytes)
+                .writeLong(sequence);
+    }
+
+    static RetainedMessage readEntry(ByteBuf in) {
+        var entry =
+                new RetainedMessage(
+                        Wire.getText(in),
+                        PartitionKey.read(in),
+                        in.readInt(),
+                        in.readLong(),
+                        0,
+                        in.readInt());
+        entry.sequence = in.readLong();
+        return entry;
     }
 }

@@ -36,11 +36,13 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * is faster. The index never lags behind the topic logs: a search finds every message appended
  * before it. Thread-safe.
  */
-final class RetainedStore implements RetainedSink, RetainedMessages {
+final class RetainedStore implements RetainedSink {
     private static final long TOMBSTONE_MILLIS = 60_000;
 
     private final StateLog<RetainedMessage> log;
     private final RetainedCache cache;
+    private final SysTopics sys;
+    private final SessionMetadata metadata;
     private final RetainedIndex index = new RetainedIndex();
 
     /**
@@ -60,7 +62,13 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
     /** Threads that append retained messages hold the read lock; see {@link #placing()}. */
     private final ReentrantReadWriteLock placing = new ReentrantReadWriteLock();
 
-    RetainedStore(DeliveryServices services, StateCounters counters) {
+    RetainedStore(
+            DeliveryServices services,
+            StateCounters counters,
+            SysTopics sys,
+            SessionMetadata metadata) {
+        this.metadata = metadata;
+        this.sys = sys;
         this.log = new StateLog<>("__mortise_retained", new Codec(), services, counters);
         this.cache = new RetainedCache(log);
     }
@@ -78,6 +86,16 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
     public @Nullable Refusal admit(TenantId tenant, Address address) {
         Refusal refusal = log.services().memory().admit("a retained message at a new address");
         return refusal == null || at(tenant, address.toString()) != null ? null : refusal;
+    }
+
+    @Override
+    public @Nullable Refusal retainBridgeState(TenantId tenant, Message message) {
+        return sys.retainBridgeState(tenant, message);
+    }
+
+    @Override
+    public boolean retainsDelayed() {
+        return metadata.retainsDelayed();
     }
 
     @Override
@@ -203,9 +221,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
                 });
     }
 
-    @Override
-    public RetainedIndex.Page matching(
-            TenantId tenant, AddressFilter filter, @Nullable String from) {
+    RetainedIndex.Page matching(TenantId tenant, AddressFilter filter, @Nullable String from) {
         return search(tenant, filter, from);
     }
 
@@ -230,9 +246,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         }
     }
 
-    @Override
-    public void load(
-            List<RetainedMessage> messages, LoopTurn turn, RetainedCache.Callback callback) {
+    void load(List<RetainedMessage> messages, LoopTurn turn, RetainedCache.Callback callback) {
         cache.load(messages, turn, callback);
     }
 
@@ -250,8 +264,7 @@ final class RetainedStore implements RetainedSink, RetainedMessages {
         }
     }
 
-    @Override
-    public @Nullable RetainedMessage at(TenantId tenant, String address) {
+    @Nullable RetainedMessage at(TenantId tenant, String address) {
         lock.readLock().lock();
         try {
             return index.get(StateLog.key(tenant, address));

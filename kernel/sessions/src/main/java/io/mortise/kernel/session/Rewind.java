@@ -13,6 +13,7 @@ import io.mortise.spi.broker.Subscription.RetainHandling;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * Begins a replay by moving a session's positions back. The ordinary catch-up then delivers the
@@ -36,6 +37,7 @@ final class Rewind {
     private final FilterStarts filterStarts;
     private final Positions positions;
     private final Map<PartitionKey, Long> starts = new HashMap<>();
+    private final Map<PartitionKey, Long> historyEnds = new HashMap<>();
     private final Map<PartitionKey, FilterStarts.Progress> former = new HashMap<>();
 
     Rewind(
@@ -68,13 +70,16 @@ final class Rewind {
     /**
      * Moves the positions back for a subscription that the session has just added.
      *
+     * @param backlogStart the first offset that an ordinary subscription to the same filter has yet
+     *     to receive. The replay withholds nothing from there on
      * @return the first offset of the subscription in each partition that has a leader
      */
-    Map<PartitionKey, Long> run(Subscription replay, ReplayStarts found) {
+    Map<PartitionKey, Long> run(
+            Subscription replay, ReplayStarts found, ToLongFunction<Feed> backlogStart) {
         for (PartitionKey partition : subscriptions.partitions(replay.filter())) {
             Feed feed = feeds.of(partition);
             if (feed != null) {
-                rewind(feed, found.offset(replay, partition));
+                rewind(feed, found.offset(replay, partition), backlogStart.applyAsLong(feed));
             }
         }
         List<String> others =
@@ -85,13 +90,15 @@ final class Rewind {
                         .toList();
         filterStarts.advance(others, former);
         filterStarts.add(List.of(replay.filter().text()), starts);
+        filterStarts.limitHistory(replay.filter().text(), found.startMillis(replay), historyEnds);
         return starts;
     }
 
-    private void rewind(Feed feed, long offset) {
+    private void rewind(Feed feed, long offset, long backlogStart) {
         long start = Math.max(offset, feed.partition().logStartOffset());
-        starts.put(feed.key(), start);
+        starts.put(feed.key(), Math.min(start, backlogStart));
         if (start < feed.partition().logEndOffset()) {
+            historyEnds.put(feed.key(), Math.min(feed.partition().highWatermark(), backlogStart));
             former.put(feed.key(), positions.rewind(feed, start));
         }
     }

@@ -16,7 +16,6 @@ import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
 
@@ -32,11 +31,11 @@ import java.util.Set;
  * are not counted, because their messages wait in the group's queue.
  */
 final class SessionBacklog {
-    private final Principal principal;
-    private final String host;
+    private final ClientIdentity client;
     private final byte[] clientId;
     private final List<Subscription> subscriptions;
     private final SavedPositions positions;
+    private final int inFlightCount;
     private final FilterStarts filterStarts = new FilterStarts();
 
     /**
@@ -47,30 +46,26 @@ final class SessionBacklog {
 
     private final Set<TopicId> inFlight = new HashSet<>();
 
-    /** Takes a snapshot of a stored session. The caller must hold the lock of its shard. */
-    SessionBacklog(String clientId, StoredSession session) {
-        this.principal = session.principal;
-        this.host = session.host;
+    /**
+     * Copies a stored session, under the lock of its shard.
+     *
+     * @param connected true if it is a {@linkplain SessionHolder#snapshot snapshot} instead
+     */
+    SessionBacklog(String clientId, StoredSession session, boolean connected) {
+        this.client = new ClientIdentity(session.principal, session.host, clientId);
         this.clientId = clientId.getBytes(UTF_8);
-        this.stored = ResumedState.of(session, session.expirySeconds);
-        this.subscriptions = stored.subscriptions();
-        this.positions = stored.positions();
+        this.stored = connected ? null : ResumedState.of(session, session.expirySeconds);
+        this.subscriptions = List.copyOf(session.subscriptions.values());
+        this.positions = session.savedPositions();
+        this.inFlightCount = session.outbound.size();
         filterStarts.addAll(session.filterStarts);
         for (Outbound sent : session.outbound.values()) {
             addInFlight(sent.state(), sent.partition());
         }
     }
 
-    /** Takes a snapshot of a connected session. Must be called on its event loop. */
-    SessionBacklog(OnlineSession session) {
-        this.principal = session.principal();
-        this.host = session.host();
-        this.clientId = session.clientId();
-        this.stored = null;
-        this.subscriptions = session.subscriptions().all();
-        this.positions = new SavedPositions(PositionTable.NONE.id(), session.positionsBehind());
-        filterStarts.addAll(session.filterStarts());
-        session.inFlight().each((_, state, _, partition, _) -> addInFlight(state, partition));
+    int inFlightCount() {
+        return inFlightCount;
     }
 
     private void addInFlight(byte state, @Nullable PartitionKey partition) {
@@ -137,7 +132,7 @@ final class SessionBacklog {
                                 it ->
                                         wants(it, record, address)
                                                 && filterStarts.includes(it, partition, record))
-                && security.allowed(principal, host, Operation.READ, ResourceType.TOPIC, address);
+                && security.allowed(client, Operation.READ, ResourceType.TOPIC, address);
     }
 
     private boolean wants(Subscription subscription, RecordView record, String address) {

@@ -13,9 +13,11 @@ import io.mortise.kernel.session.SessionContents.Unacknowledged;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Sessions.Will;
+import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.security.Principal;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
@@ -29,10 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /**
  * Inspects and deletes sessions for the administration API. Thread-safe. The methods may block and
@@ -111,6 +111,54 @@ public final class SessionDirectory {
                 });
     }
 
+    /**
+     * Visits the users of all stored sessions and wills, possibly several times. The visitor must
+     * be fast.
+     *
+     * @return false if some may have been missed
+     */
+    public boolean eachOwner(Consumer<Principal> visitor) {
+        return log.eachState((_, stored) -> visitor.accept(stored.principal));
+    }
+
+    /** Returns the client ids of the sessions that have claimed a filter which passes a test. */
+    public Set<String> claimHolders(TenantId tenant, Predicate<String> filter) {
+        Set<String> clientIds = new HashSet<>();
+        for (String key : registry.claims().holders(filter)) {
+            if (key.startsWith(StateLog.key(tenant, ""))) {
+                clientIds.add(StateLog.id(key));
+            }
+        }
+        return clientIds;
+    }
+
+    /**
+     * Returns a summary of a connected session that is not persistent, if it has an exclusive
+     * claim, and otherwise null. Its backlog is not counted.
+     */
+    public @Nullable SessionState findTransientHolder(TenantId tenant, String clientId) {
+        SessionHolder holder = registry.holder(StateLog.key(tenant, clientId));
+        StoredSession online =
+                holder == null || holder.keepsPosition() ? null : holder.snapshot().join();
+        if (online == null) {
+            return null;
+        }
+        SessionContents contents = contents(online);
+        if (contents.subscriptions().stream().noneMatch(Subscription::exclusive)) {
+            return null;
+        }
+        return new SessionState(
+                clientId,
+                online.principal.anonymous() ? "" : online.principal.name(),
+                true,
+                StoredSession.CONNECTED,
+                0,
+                contents.subscriptions().stream().map(it -> it.filter().text()).toList(),
+                contents.inFlight().size(),
+                0,
+                false);
+    }
+
     /** Returns a summary of a persistent session, or null if there is none. */
     public @Nullable SessionState find(TenantId tenant, String clientId) {
         return find(tenant, List.of(clientId), BACKLOG_BUDGET_BYTES).get(clientId);
@@ -124,9 +172,11 @@ public final class SessionDirectory {
     private Map<String, SessionState> find(
             TenantId tenant, Collection<String> clientIds, long budgetBytes) {
         Map<String, Query> queries = new LinkedHashMap<>();
+        Map<String, Integer> inFlight = new HashMap<>();
         for (String clientId : clientIds) {
             SessionBacklog backlog = backlog(StateLog.key(tenant, clientId));
             PositionTable table = backlog == null ? null : table(tenant, backlog);
+            inFlight.put(clientId, backlog == null ? 0 : backlog.inFlightCount());
             if (backlog != null && table != null) {
                 queries.put(clientId, backlog.query(table, services.security()));
             }
@@ -136,14 +186,17 @@ public final class SessionDirectory {
         Map<String, SessionState> found = new HashMap<>();
         for (String clientId : clientIds) {
             String key = StateLog.key(tenant, clientId);
-            OnlineSession online = registry.online(key);
             Query pending = queries.get(clientId);
             SessionState state =
                     log.with(
                             key,
                             stored ->
                                     isPersistent(stored)
-                                            ? state(clientId, stored, online, pending)
+                                            ? state(
+                                                    clientId,
+                                                    stored,
+                                                    inFlight.getOrDefault(clientId, 0),
+                                                    pending)
                                             : null);
             if (state != null) {
                 found.put(clientId, state);
@@ -163,15 +216,10 @@ public final class SessionDirectory {
                         key,
                         session ->
                                 isPersistent(session)
-                                        ? new SessionBacklog(StateLog.id(key), session)
+                                        ? new SessionBacklog(StateLog.id(key), session, false)
                                         : null);
-        OnlineSession online = stored == null ? null : registry.online(key);
-        return online == null
-                ? stored
-                : onLoop(
-                        online,
-                        () -> online.started() ? new SessionBacklog(online) : stored,
-                        stored);
+        StoredSession online = stored == null ? null : snapshot(key);
+        return online == null ? stored : new SessionBacklog(StateLog.id(key), online, true);
     }
 
     /** Returns null if the table cannot be read now. */
@@ -212,14 +260,9 @@ public final class SessionDirectory {
         return query.count() > 0 || !query.isExact();
     }
 
-    private static <T> T onLoop(OnlineSession online, Supplier<T> look, T ifEnded) {
-        try {
-            return CompletableFuture.supplyAsync(
-                            () -> online.closed() ? ifEnded : look.get(), online.request().loop())
-                    .join();
-        } catch (RejectedExecutionException loopEnded) {
-            return ifEnded;
-        }
+    private @Nullable StoredSession snapshot(String key) {
+        SessionHolder holder = registry.holder(key);
+        return holder == null ? null : holder.snapshot().join();
     }
 
     /**
@@ -228,8 +271,9 @@ public final class SessionDirectory {
     public SessionContents contents(TenantId tenant, String clientId) {
         String key = StateLog.key(tenant, clientId);
         SessionContents kept = log.with(key, this::contents);
-        OnlineSession online = registry.online(key);
-        return online == null ? kept : onLoop(online, () -> contents(online, kept.will()), kept);
+        StoredSession online = snapshot(key);
+        SessionContents current = online == null ? kept : contents(online);
+        return new SessionContents(current.subscriptions(), current.inFlight(), kept.will());
     }
 
     private SessionContents contents(@Nullable StoredSession stored) {
@@ -248,16 +292,6 @@ public final class SessionDirectory {
                                         Unpooled.wrappedBuffer(stored.will), clock.wallMillis()),
                                 stored.willDelaySeconds);
         return new SessionContents(List.copyOf(stored.subscriptions.values()), inFlight, will);
-    }
-
-    /** Returns the contents of a connected session. Must be called on its event loop. */
-    private SessionContents contents(OnlineSession online, @Nullable Will will) {
-        List<Unacknowledged> inFlight = new ArrayList<>();
-        online.inFlight()
-                .each(
-                        (id, state, qos, partition, place) ->
-                                inFlight.add(shown(id, state, qos, partition, place)));
-        return new SessionContents(online.subscribedTo(), inFlight, will);
     }
 
     private Unacknowledged shown(
@@ -296,10 +330,7 @@ public final class SessionDirectory {
     }
 
     private SessionState state(
-            String clientId,
-            StoredSession stored,
-            @Nullable OnlineSession online,
-            @Nullable Query pending) {
+            String clientId, StoredSession stored, int inFlight, @Nullable Query pending) {
         boolean connected = stored.disconnectedAtMillis == StoredSession.CONNECTED;
         return new SessionState(
                 clientId,
@@ -308,9 +339,7 @@ public final class SessionDirectory {
                 stored.disconnectedAtMillis,
                 stored.expirySeconds,
                 List.copyOf(stored.subscriptions.keySet()),
-                // A racy read of one int: at worst slightly stale, and it saves a listing one
-                // hand-off to the event loop per row.
-                online == null ? stored.outbound.size() : online.inFlight().size(),
+                inFlight,
                 pending == null ? 0 : pending.count(),
                 pending != null && pending.isExact());
     }

@@ -35,7 +35,9 @@ import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 
 /**
  * Encodes and applies the events of a stored session: one byte for the kind, followed by
@@ -63,6 +65,8 @@ final class SessionEvents implements StateCodec<StoredSession> {
     private static final byte CLOSED = 18;
     private static final byte FILTERS_START = 19;
     private static final byte FILTER_STARTS_REACHED = 20;
+    private static final byte FORMS = 21;
+    private static final byte STATE_WITH_FORMS = 22;
 
     private final GroupMembers members;
 
@@ -108,6 +112,12 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     static ByteBuf filterStartsReached() {
         return Unpooled.buffer().writeByte(FILTER_STARTS_REACHED);
+    }
+
+    static ByteBuf forms(String filter, int forms) {
+        ByteBuf out = Unpooled.buffer().writeByte(FORMS);
+        writeText(out, filter);
+        return out.writeByte(forms);
     }
 
     static ByteBuf unsubscribed(String filter) {
@@ -172,6 +182,16 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     static ByteBuf skipped(long sequence) {
         return inbound(0, sequence, NO_PARTITION, -1);
+    }
+
+    /** Returns the events that give up the exactly-once publishes which a failover has lost. */
+    static List<ByteBuf> skippedGaps(@Nullable StoredSession session) {
+        return session == null
+                ? List.of()
+                : LongStream.range(session.seen + 1, session.lastSequence())
+                        .filter(it -> !session.saw(it))
+                        .mapToObj(SessionEvents::skipped)
+                        .toList();
     }
 
     static ByteBuf released(int id) {
@@ -266,9 +286,11 @@ final class SessionEvents implements StateCodec<StoredSession> {
                 Subscription removed = session.subscriptions.remove(readText(in));
                 if (removed != null) {
                     members.left(key, removed);
+                    session.filterForms.remove(removed.filter().text());
                     session.filterStarts.remove(removed.filter().text());
                 }
             }
+            case FORMS -> session.filterForms.put(readText(in), in.readByte());
             case FILTERS_START -> session.filterStarts.read(in);
             case FILTER_STARTS_REACHED -> session.filterStarts.clear();
             case POSITIONS -> applyPositions(session, in);
@@ -354,7 +376,7 @@ final class SessionEvents implements StateCodec<StoredSession> {
     @Override
     public boolean isSnapshot(ByteBuf event) {
         byte kind = event.getByte(event.readerIndex());
-        return kind == STATE || kind == FIXED_WIDTH_STATE;
+        return kind == STATE || kind == STATE_WITH_FORMS || kind == FIXED_WIDTH_STATE;
     }
 
     @Override
@@ -401,15 +423,26 @@ final class SessionEvents implements StateCodec<StoredSession> {
 
     @Override
     public boolean encode(String key, StoredSession session, ByteBuf out) {
-        SessionStateFormat.write(session, out.writeByte(STATE));
+        if (session.filterForms.isEmpty()) {
+            out.writeByte(STATE);
+        } else {
+            session.filterForms.write(out.writeByte(STATE_WITH_FORMS));
+        }
+        SessionStateFormat.write(session, out);
         return true;
     }
 
     @Override
     public StoredSession decode(String key, ByteBuf whole) {
         ByteBuf in = whole.duplicate();
-        return in.readByte() == STATE
-                ? SessionStateFormat.read(in)
-                : SessionStateFormat.readFixedWidth(in);
+        byte kind = in.readByte();
+        if (kind == STATE_WITH_FORMS) {
+            var forms = new FilterForms();
+            forms.read(in);
+            StoredSession session = SessionStateFormat.read(in);
+            session.filterForms.putAll(forms);
+            return session;
+        }
+        return kind == STATE ? SessionStateFormat.read(in) : SessionStateFormat.readFixedWidth(in);
     }
 }

@@ -52,11 +52,11 @@ final class SessionFields {
     }
 
     static ByteBuf writePartition(ByteBuf out, PartitionKey partition) {
-        return writeTopic(out, partition.topic()).writeInt(partition.index());
+        return partition.write(out);
     }
 
     static PartitionKey readPartition(ByteBuf in) {
-        return new PartitionKey(readTopic(in), in.readInt());
+        return PartitionKey.read(in);
     }
 
     static void writePositions(ByteBuf out, Map<PartitionKey, LogPosition> positions) {

@@ -4,6 +4,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Sessions.SessionRequest;
@@ -84,9 +85,26 @@ record SessionOpening(
     }
 
     /** Returns true if a session without an owner has expired. */
-    private static boolean expired(StoredSession stored, long nowMillis) {
+    static boolean expired(StoredSession stored, long nowMillis) {
         return stored.endsWithConnection()
                 || stored.disconnectedAtMillis != StoredSession.CONNECTED
                         && nowMillis >= stored.expiryAtMillis();
+    }
+
+    /** Identifies a session that a broker node has kept through a failover. */
+    record Adoption(long incarnation, boolean kept) {
+        static final Refusal TAKEN =
+                new Refusal(
+                        Reason.TAKEN_OVER, "the session has changed while its node was cut off");
+
+        /** Returns null if the stored session is another one. */
+        @Nullable ResumedState resume(@Nullable StoredSession stored) {
+            if (stored == null) {
+                return kept ? null : ResumedState.fresh(incarnation, 0);
+            }
+            return stored.incarnation == incarnation
+                    ? ResumedState.of(stored, stored.expirySeconds)
+                    : null;
+        }
     }
 }

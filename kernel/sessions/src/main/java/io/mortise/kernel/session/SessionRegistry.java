@@ -5,11 +5,11 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.SerialExecutor;
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.loop.BrokerMessages;
 import io.mortise.kernel.delivery.loop.DirectPublisher;
-import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.loop.LoopContexts;
-import io.mortise.kernel.delivery.message.SingleMessage;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.publish.PublishRules;
 import io.mortise.kernel.delivery.publish.RetainedSink;
 import io.mortise.kernel.postings.LevelIndex;
@@ -19,36 +19,33 @@ import io.mortise.kernel.session.OfflineSessions.WillPublisher;
 import io.mortise.kernel.state.StateCounters;
 import io.mortise.kernel.state.StateIndex;
 import io.mortise.kernel.state.StateLog;
-import io.mortise.kernel.state.StateWriter;
+import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Messages;
 import io.mortise.spi.broker.Receiver;
-import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.KeyValueSpace;
-import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
  * The sessions of this node. {@link #start} recovers the state stored by earlier runs. Opening a
- * session is refused before that and after {@link #close}. Thread-safe.
+ * session waits a limited time for that, and is refused after {@link #close}. Thread-safe.
  */
 public final class SessionRegistry implements Sessions, SessionHost, AutoCloseable {
     private static final long SWEEP_NANOS = 200_000_000L;
@@ -59,7 +56,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private static final long TOMBSTONES_NANOS = 1_000_000_000L;
 
     private static final long TABLE_SWEEP_NANOS = 900_000_000_000L;
-    private static final Refusal NOT_READY =
+
+    /** How long after the start clients wait for the recovery. Some give up at a refusal. */
+    private static final long RECOVERY_WAIT_NANOS = 10_000_000_000L;
+
+    static final Refusal NOT_READY =
             new Refusal(
                     Reason.NOT_READY,
                     "sessions are unavailable while the broker is starting, stopping or recovering"
@@ -85,11 +86,16 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final QueueRegistry queues;
     private final SharedGroups groups;
     private final ExclusiveClaims claims;
+    private final RemovedUsersClaims removedUsersClaims;
+    private final SessionMetadata metadata;
     private volatile boolean open;
     private final SessionGauges gauges;
     private final SubscriptionWarnings warnings = new SubscriptionWarnings();
     private final SysTopics sys;
-    private final RetainedMessages allRetained;
+    private final LocalRetained allRetained;
+    private final Borrowers borrowers = new Borrowers();
+    private final TaskGate recovery = new TaskGate();
+    private final Registration recoveryWait;
     private volatile List<Registration> timers = List.of();
 
     /**
@@ -103,7 +109,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             QueueRegistry queues,
             RandomGenerator random,
             Metrics metrics) {
-        this(services, queues, random, metrics, null);
+        this(services, queues, random, metrics, null, SessionMetadata.EMPTY);
     }
 
     /**
@@ -118,7 +124,9 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
             QueueRegistry queues,
             RandomGenerator random,
             Metrics metrics,
-            @Nullable KeyValueSpace space) {
+            @Nullable KeyValueSpace space,
+            SessionMetadata metadata) {
+        this.metadata = metadata;
         this.services = services;
         this.queues = queues;
         this.random = random;
@@ -133,14 +141,15 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         services,
                         states,
                         space == null ? null : new StateIndex(space));
-        this.retained = new RetainedStore(services, states);
+        this.sys = new SysTopics(this::deliverUnstored, services.clock());
+        this.retained = new RetainedStore(services, states, sys, metadata);
         this.tables = new PositionTables(services, states);
         this.throttle = new ResumeThrottle(services, tables);
         this.gauges = new SessionGauges(metrics, log, retained);
         this.marks = new ExactlyOnceMarks(services, states);
         this.contexts = new LoopContexts(services, retained, marks);
-        this.sys = new SysTopics(contexts, services.clock());
-        this.allRetained = sys.beside(retained);
+
+        this.allRetained = new LocalRetained(sys, retained);
         this.messages = new BrokerMessages(contexts, services.topics(), () -> open);
         this.background = new SerialExecutor(services.scheduler()::execute);
         this.deadlines = new Deadlines(services.clock().wallMillis());
@@ -149,8 +158,22 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         log, contexts, slots, deadlines, background, services, counters);
         this.cleared = new RetainedTombstones(retained, services, background);
         this.unsettled = new UnsettledPositions(log, background);
-        this.groups = new SharedGroups(queues, services, members, log::readable);
+        this.groups =
+                new SharedGroups(
+                        queues,
+                        services,
+                        members,
+                        () -> log.readable() && borrowers.knowsAllHolders());
+        contexts.onUnstored(
+                (tenant, single) -> {
+                    groups.unstored().deliver(tenant, single);
+                    borrowers.deliverUnstored(tenant, single);
+                });
+        this.removedUsersClaims =
+                new RemovedUsersClaims(log, claims, offline, services.security(), metadata);
         this.failedShards = new FailedShards(log, marks, slots, offline, services, background);
+        recovery.close();
+        this.recoveryWait = services.scheduler().schedule(recovery::open, RECOVERY_WAIT_NANOS);
     }
 
     /** Replays the stored state. The stage completes when sessions may be opened. */
@@ -169,16 +192,27 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                                                 background)
                                         .run())
                 .thenCompose(done -> SharedExactlyOnce.recover(log, queues))
-                .thenRunAsync(this::begin, background);
+                .thenRunAsync(this::begin, background)
+                .whenComplete((_, _) -> endRecoveryWait());
+    }
+
+    private void endRecoveryWait() {
+        recoveryWait.close();
+        recovery.open();
     }
 
     private void begin() {
         log.onReload(failedShards::failed, failedShards::readAgain);
         DelayedExactlyOnce.recover(log, services);
-        offline.takeOver();
+        failedShards.advanceIdleMarks();
         unsettled.start();
         groups.start();
-        offline.lookAhead();
+        borrowers.start(
+                background,
+                () -> {
+                    offline.takeOver();
+                    offline.lookAhead();
+                });
         Scheduler scheduler = services.scheduler();
         timers =
                 List.of(
@@ -191,34 +225,72 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         open = true;
     }
 
+    private void deliverUnstored(TenantId tenant, ByteBuf single) {
+        contexts.deliverUnstored(tenant, single);
+    }
+
+    /**
+     * Returns the offset from which the next start reads a partition, which must therefore stay
+     * local.
+     */
+    public long recoveryOffset(LogId partition) {
+        return marks.markOf(new PartitionKey(partition.topicId(), partition.partition()));
+    }
+
     private void sweep() {
+        if (!borrowers.knowsAllHolders()) {
+            return;
+        }
         for (String key : deadlines.due(services.clock().wallMillis())) {
             offline.look(key);
         }
         slots.remind();
         throttle.advance();
+        background.execute(removedUsersClaims::check);
     }
 
     private void tidy() {
         log.tidy();
         retained.log().tidy();
         marks.log().tidy();
+        failedShards.advanceIdleMarks();
         throttle.tidy();
     }
 
     @Override
     public void open(SessionRequest request, Receiver receiver, OpenCallback callback) {
-        String key = StateLog.key(request.principal().tenant(), request.clientId());
-        Refusal refusal = usable(key) ? judgeWill(request) : NOT_READY;
-        if (refusal != null) {
-            releaseWill(request);
-            request.loop().execute(() -> callback.completed(null, refusal));
-            return;
-        }
-        slots.claim(key, new Connection(key, request, receiver, callback));
+        open(request, new LocalRequester(this, request, receiver, callback));
     }
 
-    private boolean usable(String key) {
+    void open(SessionRequest request, SessionRequester requester) {
+        recovery.pass(() -> borrowers.whenHoldersAreKnown(() -> claim(request, requester)));
+    }
+
+    /** Gives a session to the broker node that held it under an earlier active node. */
+    void adopt(
+            SessionRequest request, SessionOpening.Adoption adoption, SessionRequester requester) {
+        String key = StateLog.key(request.principal().tenant(), request.clientId());
+        var connection = new SessionConnection(this, key, request, requester, adoption);
+        if (slots.claimIdle(key, connection)) {
+            connection.granted();
+        } else {
+            requester.refused(SessionOpening.Adoption.TAKEN);
+        }
+    }
+
+    private void claim(SessionRequest request, SessionRequester requester) {
+        String key = StateLog.key(request.principal().tenant(), request.clientId());
+        Refusal invalid = usable(key) ? judgeWill(request) : NOT_READY;
+        Refusal refusal = invalid == null ? judgeTakeover(key, request) : invalid;
+        if (refusal != null) {
+            SessionConnection.releaseWill(request);
+            request.loop().execute(() -> requester.refused(refusal));
+            return;
+        }
+        slots.claim(key, new SessionConnection(this, key, request, requester, null));
+    }
+
+    boolean usable(String key) {
         return open && failedShards.usable(key);
     }
 
@@ -242,11 +314,26 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return new Refusal(reason, "the will cannot be published: " + refusal.message());
     }
 
-    private static void releaseWill(SessionRequest request) {
-        Will will = request.will();
-        if (will != null) {
-            will.message().payload().release();
+    /** Refuses another user before the session's client would be disconnected for it. */
+    private @Nullable Refusal judgeTakeover(String key, SessionRequest request) {
+        SessionHolder online = request.cleanStart() ? null : holder(key);
+        UserChange change =
+                online == null || !online.keepsPosition() ? null : userChange(key, request);
+        if (change == null) {
+            return null;
         }
+        List<AddressFilter> unreadable = change.unreadable(services.security(), metadata);
+        return unreadable.isEmpty()
+                ? null
+                : change.refuse(services.security(), unreadable.getFirst());
+    }
+
+    @Nullable UserChange userChange(String key, SessionRequest request) {
+        return log.withPinned(
+                key,
+                stored ->
+                        UserChange.of(
+                                stored, request, services.topics(), services.clock().wallMillis()));
     }
 
     /** Returns a publisher for the administration API. */
@@ -286,11 +373,11 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     @Override
-    public RetainedMessages retained() {
+    public LocalRetained retained() {
         return allRetained;
     }
 
-    @Override
+    /** Returns the sink that stores the copies of retained messages. */
     public RetainedSink copies() {
         return retained;
     }
@@ -305,54 +392,90 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         return warnings;
     }
 
-    @Override
-    public SessionGauges gauges() {
+    SessionGauges gauges() {
         return gauges;
     }
 
-    @Override
-    public ExactlyOnceMarks marks() {
+    ExactlyOnceMarks marks() {
         return marks;
     }
 
-    @Override
-    public SharedGroups groups() {
+    SharedGroups groups() {
         return groups;
     }
 
-    @Override
-    public UnsettledPositions unsettled() {
+    UnsettledPositions unsettled() {
         return unsettled;
     }
 
     @Override
-    public ExclusiveClaims claims() {
+    public SessionMetadata metadata() {
+        return metadata;
+    }
+
+    ExclusiveClaims claims() {
         return claims;
     }
 
     @Override
-    public boolean allSessionsLoaded() {
-        return log.readable();
+    public void whenSaveIsDue(LoopTurn turn, Runnable save) {
+        save.run();
+    }
+
+    @Override
+    public void whenCurrent(LoopTurn turn, Runnable task) {
+        turn.execute(task);
+    }
+
+    DeliveryServices services() {
+        return services;
+    }
+
+    RandomGenerator random() {
+        return random;
+    }
+
+    SessionOwnership slots() {
+        return slots;
+    }
+
+    OfflineSessions offline() {
+        return offline;
+    }
+
+    LoopContexts contexts() {
+        return contexts;
+    }
+
+    ResumeThrottle throttle() {
+        return throttle;
+    }
+
+    QueueRegistry queues() {
+        return queues;
+    }
+
+    Borrowers borrowers() {
+        return borrowers;
     }
 
     StateLog<StoredSession> log() {
         return log;
     }
 
-    /**
-     * Returns the session if it is connected, else null. Use it only on its connection's event
-     * loop.
-     */
-    @Nullable OnlineSession online(String key) {
-        return slots.holder(key) instanceof Connection connection ? connection.session : null;
+    /** Returns the session if it is connected, else null. */
+    @Nullable SessionHolder holder(String key) {
+        return slots.holder(key) instanceof SessionConnection connection
+                ? connection.session()
+                : null;
     }
 
     /** See {@link SessionDirectory#delete}. */
     CompletionStage<Void> delete(String key) {
-        if (!usable(key)) {
+        if (!usable(key) || !borrowers.knowsAllHolders()) {
             return CompletableFuture.failedFuture(new RefusedException(NOT_READY));
         }
-        if (slots.holder(key) instanceof Connection connection) {
+        if (slots.holder(key) instanceof SessionConnection connection) {
             connection.end(
                     new Refusal(Reason.UNKNOWN_RESOURCE, "an operator has deleted the session"));
         }
@@ -362,7 +485,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     /** See {@link OfflineSessions#deleteIfIdle}. */
     CompletionStage<Boolean> deleteIfDisconnected(
             String key, Predicate<@Nullable StoredSession> condition) {
-        return usable(key)
+        return usable(key) && borrowers.knowsAllHolders()
                 ? offline.deleteIfIdle(key, condition)
                 : CompletableFuture.failedFuture(new RefusedException(NOT_READY));
     }
@@ -374,9 +497,10 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     @Override
     public void close() {
         open = false;
+        endRecoveryWait();
         Refusal reason = new Refusal(Reason.SHUTTING_DOWN, "the broker is shutting down");
         for (SessionOwnership.Claim holder : slots.holders()) {
-            if (holder instanceof Connection connection) {
+            if (holder instanceof SessionConnection connection) {
                 connection.end(reason);
             }
         }
@@ -384,321 +508,5 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         unsettled.close();
         log.close();
         gauges.close();
-    }
-
-    /** One connection's claim on a session, from the connect request until the connection ends. */
-    final class Connection implements FailedShards.Dependent {
-        private final String key;
-        private final SessionRequest request;
-        private final Receiver receiver;
-        private final OpenCallback callback;
-        private @Nullable LoopContext context;
-        private volatile @Nullable OnlineSession session;
-        private @Nullable Refusal ending;
-        private volatile boolean orphanPublished;
-        private volatile boolean stored;
-        private volatile @Nullable Refusal pendingRefusal;
-        private volatile @Nullable PositionTable loadedTable;
-        private volatile @Nullable Registration permit;
-
-        Connection(String key, SessionRequest request, Receiver receiver, OpenCallback callback) {
-            this.key = key;
-            this.request = request;
-            this.receiver = receiver;
-            this.callback = callback;
-        }
-
-        @Override
-        public void granted() {
-            if (log.offloadsStates()) {
-                services.scheduler().execute(this::wakeUp);
-            } else {
-                request.loop().execute(this::begin);
-            }
-        }
-
-        private void wakeUp() {
-            Refusal refusal = null;
-            try {
-                log.pin(key, this);
-            } catch (UncheckedIOException | IllegalStateException e) {
-                refusal =
-                        new Refusal(Reason.STORAGE_UNAVAILABLE, "the session cannot be read: " + e);
-            }
-            pendingRefusal = refusal;
-            try {
-                request.loop().execute(this::begin);
-            } catch (RejectedExecutionException gone) {
-                release();
-            }
-        }
-
-        private void release() {
-            returnPermit();
-            log.unpin(key, this);
-            slots.release(key, this);
-        }
-
-        @Override
-        public void wanted() {
-            String message =
-                    "another connection has taken over session '" + request.clientId() + "'";
-            end(new Refusal(Reason.TAKEN_OVER, message));
-        }
-
-        @Override
-        public boolean dependsOn(StateLog.Shard<StoredSession> shard) {
-            return stored && shard.equals(log.shard(key));
-        }
-
-        @Override
-        public void end(Refusal reason) {
-            try {
-                request.loop().execute(() -> endHere(reason));
-            } catch (RejectedExecutionException gone) {
-                abandoned();
-            }
-        }
-
-        private void endHere(Refusal reason) {
-            ending = ending == null ? reason : ending;
-            if (session != null) {
-                session.end(reason, End.ABNORMAL);
-            }
-        }
-
-        /**
-         * Cleans up as far as possible after the event loop terminated without closing the session.
-         */
-        private void abandoned() {
-            if (session != null) {
-                session.uncount();
-                session.releaseClaims();
-            }
-            if (stored) {
-                handOver();
-            } else {
-                release();
-            }
-        }
-
-        private void handOver() {
-            returnPermit();
-            log.unpin(key, this);
-            offline.ended(key, this);
-        }
-
-        private void begin() {
-            Refusal refused = usable(key) ? pendingRefusal : NOT_READY;
-            if (refused != null) { // The shard may have failed while the claim waited.
-                refuse(refused);
-                return;
-            }
-            if (!log.pinned(key, this)) {
-                granted(); // The shard was reloaded.
-                return;
-            }
-            SessionOpening opening =
-                    SessionOpening.decide(log, key, request, random, services.clock());
-            Refusal full = opening.admit(request.will(), services.memory());
-            if (full != null) {
-                refuse(full);
-                return;
-            }
-            if (!hasTurn(opening.state()) || !supplyTable(opening.state())) {
-                return;
-            }
-            byte[] due = orphanPublished ? null : opening.orphanWill();
-            if (due == null) {
-                context = contexts.acquire(request.principal().tenant(), request.loop());
-                stored = opening.kept() || request.will() != null;
-                note(opening);
-            } else {
-                var from =
-                        new WillPublisher(opening.principal(), opening.host(), request.clientId());
-                offline.publishWill(key, from, due, this::beginAfterWill);
-            }
-        }
-
-        /** Returns false if the session must wait for a resume permit; opening is then retried. */
-        private boolean hasTurn(ResumedState state) {
-            if (permit != null) {
-                return true;
-            }
-            permit =
-                    throttle.request(
-                            request.principal().tenant(),
-                            state,
-                            refusal -> {
-                                pendingRefusal = refusal;
-                                beginAgain();
-                            });
-            return permit == null;
-        }
-
-        private void returnPermit() {
-            Registration held = permit;
-            if (held != null) {
-                permit = null;
-                held.close();
-            }
-        }
-
-        private void refuse(Refusal refusal) {
-            releaseWill(request);
-            callback.completed(null, refusal);
-            release();
-        }
-
-        /**
-         * Returns false if the session's position table must be loaded first; opening is then
-         * retried.
-         */
-        private boolean supplyTable(ResumedState state) {
-            long id = state.positions().tableId();
-            PositionTable table = loadedTable;
-            loadedTable = null;
-            if (table == null || table.id() != id) {
-                table = tables.cached(id);
-            }
-            if (table != null) {
-                state.table(table);
-                return true;
-            }
-            var _ =
-                    tables.load(request.principal().tenant(), id)
-                            .whenComplete(
-                                    (loaded, failure) -> {
-                                        loadedTable = loaded;
-                                        if (failure != null) {
-                                            pendingRefusal =
-                                                    new Refusal(
-                                                            Reason.STORAGE_UNAVAILABLE,
-                                                            "the session cannot be read: "
-                                                                    + failure.getMessage());
-                                        }
-                                        beginAgain();
-                                    });
-            return false;
-        }
-
-        private void beginAfterWill() {
-            orphanPublished = true;
-            beginAgain();
-        }
-
-        /** Restarts opening, because the stored session may have changed meanwhile. */
-        private void beginAgain() {
-            try {
-                request.loop().execute(this::begin);
-            } catch (RejectedExecutionException gone) {
-                releaseWill(request);
-                release();
-            }
-        }
-
-        /** Stores the state that must outlive the connection: the session, or only its will. */
-        private void note(SessionOpening opening) {
-            StateWriter<StoredSession> journal = log.writer(Objects.requireNonNull(context).turn);
-            if (opening.forget()) {
-                journal.append(key, null, stored ? null : refusal -> opened(opening, refusal));
-            }
-            if (stored) {
-                journal.append(
-                        key,
-                        SessionEvents.opened(
-                                opening.state().incarnation(),
-                                request.expirySeconds(),
-                                request.principal(),
-                                request.host(),
-                                takeWill(),
-                                willDelaySeconds()),
-                        refusal -> opened(opening, refusal));
-            } else if (!opening.forget()) {
-                request.loop().execute(() -> opened(opening, null));
-            }
-        }
-
-        private byte @Nullable [] takeWill() {
-            Will asked = request.will();
-            if (asked == null) {
-                return null;
-            }
-            long now = services.clock().wallMillis();
-            byte[] will = ByteBufUtil.getBytes(SingleMessage.encode(asked.message(), now));
-            asked.message().payload().release();
-            return will;
-        }
-
-        private void opened(SessionOpening opening, @Nullable Refusal refusal) {
-            LoopContext held = Objects.requireNonNull(context);
-            if (refusal != null) {
-                contexts.release(request.principal().tenant(), held);
-                callback.completed(null, refusal);
-                release();
-                return;
-            }
-            if (ending != null) {
-                callback.completed(null, ending);
-                if (opening.kept()) {
-                    long now = services.clock().wallMillis();
-                    log.writer(held.turn).append(key, SessionEvents.disconnected(now, false), null);
-                }
-                leave(held, opening.kept(), true);
-                return;
-            }
-            Journal journal = new Journal(log.writer(held.turn), key, opening.kept());
-            OnlineSession opened =
-                    new OnlineSession(
-                            SessionRegistry.this,
-                            this::ended,
-                            this::returnPermit,
-                            held,
-                            request,
-                            receiver,
-                            journal,
-                            opening.state());
-            session = opened;
-            counters.opened.add(1);
-            callback.completed(opened, null);
-        }
-
-        /**
-         * Called when the session has detached from its feeds, to handle its will and stored state.
-         */
-        void ended(OnlineSession ended, End end) {
-            LoopContext held = Objects.requireNonNull(context);
-            session = null;
-            leave(held, ended.keepsPosition(), end == End.NORMAL);
-        }
-
-        /**
-         * Releases the session, or hands it to the job that publishes its will.
-         *
-         * @param withoutWill true if the will is to be discarded
-         */
-        private void leave(LoopContext held, boolean kept, boolean withoutWill) {
-            boolean will = request.will() != null;
-            if (will && withoutWill) {
-                log.writer(held.turn).append(key, kept ? SessionEvents.willDone() : null, null);
-            }
-            contexts.release(request.principal().tenant(), held);
-            Reason why = ending == null ? null : ending.reason();
-            if (why == Reason.SHUTTING_DOWN || why == Reason.STORAGE_FAILED) {
-                release(); // The next start or shard reload handles the will and expiry.
-            } else if (will && !withoutWill) {
-                handOver();
-            } else {
-                if (kept) {
-                    offline.disconnected(key);
-                }
-                release();
-            }
-        }
-
-        private long willDelaySeconds() {
-            Will asked = request.will();
-            return asked == null ? 0 : asked.delaySeconds();
-        }
     }
 }

@@ -102,6 +102,11 @@ final class SessionSubscriptions {
         return bounds.containsKey(filter.text());
     }
 
+    @Nullable Subscription find(AddressFilter filter) {
+        SubscriberFilter bound = bounds.get(filter.text());
+        return bound == null ? null : bound.subscription();
+    }
+
     int size() {
         return bounds.size();
     }

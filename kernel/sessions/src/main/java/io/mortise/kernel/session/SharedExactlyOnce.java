@@ -4,6 +4,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.feed.Target;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
@@ -11,8 +12,6 @@ import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Subscription;
-import io.mortise.spi.queue.QueueConsumer;
-import io.mortise.spi.queue.QueueDelivery;
 
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +78,10 @@ final class SharedExactlyOnce {
                 .exceptionally(_ -> null);
     }
 
-    /** Returns true while a message is journaled but may still be in its queue after a crash. */
+    /**
+     * Returns true while a message is journaled or sent, but may still be in its queue after a
+     * crash.
+     */
     boolean isTransferring() {
         return transfers > 0;
     }
@@ -97,22 +99,22 @@ final class SharedExactlyOnce {
      * @return false if the session cannot accept the message now
      */
     boolean deliver(
-            QueueDelivery delivery,
-            QueueConsumer from,
+            RecordView record,
+            PartitionKey partition,
+            long tag,
+            GroupConsumer from,
             Subscription subscription,
             Runnable onSettled) {
         if (!noted.hasRoom()) {
             return false;
         }
-        RecordView record = (RecordView) delivery.stored();
+
         Target target = Target.of(session, List.of(subscription));
-        var transfer = new Transfer(from, delivery.tag(), onSettled);
+        var transfer = new Transfer(from, tag, onSettled);
         if (!journal.kept()) {
             return sendAtOnce(record, target, transfer);
         }
-        var place =
-                RetainedPlace.ofGroup(
-                        subscription.filter(), NamedQueue.partitionOf(delivery), record.offset());
+        var place = RetainedPlace.ofGroup(subscription.filter(), partition, record.offset());
         transfers++;
         transfer.send = noted.addShared(place, record, target, transfer);
         return true;
@@ -126,19 +128,21 @@ final class SharedExactlyOnce {
             inFlight.remove(inFlight.find(id));
             return false;
         }
+        transfers++;
         transfer.from.acknowledge(transfer.tag);
+        transfer.from.whenSettled(transfer::end);
         session.context().turn.execute(transfer.onSettled);
         return true;
     }
 
     /** One message on its way from the queue to the session. */
     private final class Transfer implements Journal.Confirmation {
-        private final QueueConsumer from;
+        private final GroupConsumer from;
         private final long tag;
         private final Runnable onSettled;
         private Runnable send = () -> {};
 
-        Transfer(QueueConsumer from, long tag, Runnable onSettled) {
+        Transfer(GroupConsumer from, long tag, Runnable onSettled) {
             this.from = from;
             this.tag = tag;
             this.onSettled = onSettled;
@@ -148,12 +152,11 @@ final class SharedExactlyOnce {
         public void completed(@Nullable Refusal refusal) {
             if (refusal == null) {
                 from.acknowledge(tag);
-                from.settled()
-                        .thenRun(
-                                () -> {
-                                    send.run();
-                                    end();
-                                });
+                from.whenSettled(
+                        () -> {
+                            send.run();
+                            end();
+                        });
             } else {
                 session.fail(refusal);
                 from.release(tag); // The entry may be lost, and a duplicate is better than a loss.

@@ -4,29 +4,27 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.queue.NamedQueue;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.queue.core.Affinity;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
-import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Sessions.SessionRequest;
-import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.queue.ConsumerSpec;
-import io.mortise.spi.queue.QueueConsumer;
+import io.mortise.spi.queue.QueueDelivery;
 import io.mortise.spi.queue.QueueListener;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
-import io.mortise.spi.security.Operation;
-import io.mortise.spi.security.ResourceType;
-import io.mortise.spi.security.Security;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -34,7 +32,7 @@ import java.util.function.BooleanSupplier;
  * Manages shared subscription groups (MQTT 5.0, section 4.8.2). Each group is a durable queue that
  * exists as long as the group has a member. Thread-safe.
  */
-final class SharedGroups {
+final class SharedGroups implements SessionGroups {
     /**
      * The time after a start during which clients without a persistent session can rejoin before
      * empty groups are deleted.
@@ -47,11 +45,16 @@ final class SharedGroups {
     private final DeliveryServices services;
     private final GroupMembers members;
     private final BooleanSupplier known;
+    private final UnstoredShares unstored;
+
+    /** The number of each group's members on broker nodes. They may be without a consumer. */
+    private final Map<String, Integer> lentMembers = new ConcurrentHashMap<>();
 
     /**
      * Creates the manager.
      *
-     * @param known returns true if all persistent sessions have been loaded
+     * @param known returns true if all persistent sessions have been loaded, and all broker nodes
+     *     have named their sessions
      */
     SharedGroups(
             QueueRegistry queues,
@@ -62,6 +65,7 @@ final class SharedGroups {
         this.services = services;
         this.members = members;
         this.known = known;
+        this.unstored = new UnstoredShares(services.clock());
     }
 
     /** Starts deleting groups whose last member leaves. Called once sessions can be opened. */
@@ -89,36 +93,62 @@ final class SharedGroups {
             return;
         }
         NamedQueue queue = queues.find(tenant, filter);
-        if (queue != null && !members.any(tenant.name() + "/" + filter)) {
+        String group = tenant.name() + "/" + filter;
+        if (queue != null && !members.any(group) && !lentMembers.containsKey(group)) {
             queue.delete(true, false, Runnable::run); // Refused while members are connected.
         }
     }
 
-    /** Called when a connected session has left a group or has ended. */
-    void left(TenantId tenant, AddressFilter filter) {
+    /** Keeps a group from being deleted while a member on a broker node joins it again. */
+    Registration keep(TenantId tenant, AddressFilter filter) {
+        String group = GroupMembers.group(tenant.name(), filter);
+        lentMembers.merge(group, 1, Integer::sum);
+        return () ->
+                lentMembers.computeIfPresent(group, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    @Override
+    public void left(TenantId tenant, AddressFilter filter) {
         services.scheduler().execute(() -> look(tenant, filter.text()));
     }
 
-    /** The session that joins a group. Its methods are called on its event loop. */
-    interface Joining {
-        /** Returns the client whose access rules apply to the group's messages. */
-        Security.Client client();
-
-        /** Returns the request that opened the session. */
-        SessionRequest request();
-
-        /** Returns the group's strategy. */
-        ShareStrategy strategy();
-
-        /** Called with the session's consumer of the group. Messages may arrive immediately. */
-        void consumer(QueueConsumer consumer);
-
-        /** Called with null once the group receives newly published messages, or with a refusal. */
-        void completed(@Nullable Refusal refusal);
+    @Override
+    public Registration joinUnstored(AddressFilter filter, Joining member) {
+        SessionRequest request = member.request();
+        var turn = new LoopTurn(request.loop(), services.buffers());
+        return unstored.join(
+                request.principal().tenant(),
+                filter,
+                new UnstoredShares.Member(
+                        new Affinity(member.strategy(), request.clientId().hashCode()),
+                        member.acceptance(),
+                        single -> turn.execute(() -> member.deliverUnstored(single))));
     }
 
-    /** Joins a group asynchronously, creating it if necessary. */
-    void join(AddressFilter filter, QueueListener to, Joining joining) {
+    private record MemberListener(Joining member) implements QueueListener {
+        @Override
+        public boolean deliver(QueueDelivery delivery) {
+            return member.deliver(
+                    (RecordView) delivery.stored(),
+                    NamedQueue.partitionOf(delivery),
+                    delivery.tag());
+        }
+
+        @Override
+        public void flush() {
+            member.flush();
+        }
+
+        @Override
+        public void closed(Refusal reason) {
+            if (reason.reason() == Reason.UNKNOWN_RESOURCE) {
+                member.lost(); // The group was deleted after its other members left.
+            }
+        }
+    }
+
+    @Override
+    public void join(AddressFilter filter, Joining joining) {
         Executor loop = joining.request().loop();
         QueueSpec spec =
                 new QueueSpec(
@@ -131,38 +161,38 @@ final class SharedGroups {
                 .whenComplete(
                         (declared, failed) -> {
                             if (failed == null) {
-                                join(filter, to, joining, (NamedQueue) declared.queue());
+                                join(filter, joining, (NamedQueue) declared.queue());
                             } else {
                                 joining.completed(refusal(failed));
                             }
                         });
     }
 
-    private void join(AddressFilter filter, QueueListener to, Joining joining, NamedQueue queue) {
+    private void join(AddressFilter filter, Joining joining, NamedQueue queue) {
         Executor loop = joining.request().loop();
         ConsumerSpec spec = new ConsumerSpec(loop, joining.request().receiveMaximum(), 0, true);
         joining.consumer(
-                queue.consume(
-                        spec,
-                        to,
-                        address -> mayRead(joining.client(), address),
-                        joining.strategy(),
-                        joining.request().clientId()));
+                new GroupConsumer.Local(
+                        queue.consume(
+                                spec,
+                                new MemberListener(joining),
+                                joining.acceptance(),
+                                joining.strategy(),
+                                joining.request().clientId())));
         queue.addFilter(filter.within(), loop)
                 .whenComplete(
                         (done, failed) -> {
                             Refusal refusal = failed == null ? null : refusal(failed);
                             if (refusal != null && refusal.reason() == Reason.UNKNOWN_RESOURCE) {
-                                join(filter, to, joining); // Its last member just left.
+                                join(filter, joining); // Its last member just left.
                             } else {
                                 joining.completed(refusal);
                             }
                         });
     }
 
-    private boolean mayRead(Security.Client client, Address address) {
-        return services.security()
-                .allowed(client, Operation.READ, ResourceType.TOPIC, address.toString());
+    UnstoredShares unstored() {
+        return unstored;
     }
 
     private static Refusal refusal(Throwable failed) {

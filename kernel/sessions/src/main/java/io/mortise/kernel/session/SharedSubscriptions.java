@@ -3,18 +3,18 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.delivery.feed.Target;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordView;
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.broker.ShareStrategy;
 import io.mortise.spi.broker.Subscription;
-import io.mortise.spi.queue.QueueConsumer;
-import io.mortise.spi.queue.QueueDelivery;
-import io.mortise.spi.queue.QueueListener;
-import io.mortise.spi.security.Security;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The shared subscriptions of one connected session. Messages of QoS 1 belong to the group: those
@@ -32,7 +33,7 @@ final class SharedSubscriptions {
     private static final int[] NO_IDENTIFIERS = {};
 
     private final OnlineSession session;
-    private final SharedGroups groups;
+    private final SessionGroups groups;
     private final InFlight inFlight;
     private final SharedExactlyOnce exactlyOnce;
     private ShareStrategies strategies = ShareStrategies.DEFAULT;
@@ -46,7 +47,7 @@ final class SharedSubscriptions {
 
     SharedSubscriptions(
             OnlineSession session,
-            SharedGroups groups,
+            SessionGroups groups,
             InFlight inFlight,
             SharedExactlyOnce exactlyOnce) {
         this.exactlyOnce = exactlyOnce;
@@ -116,7 +117,7 @@ final class SharedSubscriptions {
     void open(AddressFilter filter) {
         Member member = member(filter);
         if (member != null) {
-            member.open = true;
+            member.open();
             proceed();
         }
     }
@@ -157,7 +158,7 @@ final class SharedSubscriptions {
     }
 
     private void forgetFinished() {
-        Set<QueueConsumer> unacknowledged = inFlight.groups();
+        Set<GroupConsumer> unacknowledged = inFlight.groups();
         for (Iterator<Member> each = former.iterator(); each.hasNext(); ) {
             Member member = each.next();
             if (!unacknowledged.contains(member.consumer)) {
@@ -168,10 +169,11 @@ final class SharedSubscriptions {
     }
 
     /** The session's membership in one group. */
-    private final class Member implements QueueListener, SharedGroups.Joining {
-        private Subscription subscription;
+    private final class Member implements SessionGroups.Joining {
+        private volatile Subscription subscription;
+        private @Nullable Registration unstored;
         private Journal.@Nullable Confirmation joined;
-        private @Nullable QueueConsumer consumer;
+        private @Nullable GroupConsumer consumer;
         private boolean open;
         private boolean left;
         private boolean ended;
@@ -188,12 +190,46 @@ final class SharedSubscriptions {
 
         void join(Journal.Confirmation then) {
             joined = then;
-            groups.join(subscription.filter(), this, this);
+            groups.join(subscription.filter(), this);
         }
 
         @Override
-        public Security.Client client() {
-            return session;
+        public Predicate<RecordView> acceptance() {
+            Predicate<Delivery> fits = session.receiver().sizeLimit();
+            return record ->
+                    SubscribeRules.mayRead(
+                                    session,
+                                    session.context().delivery,
+                                    record.address().toString())
+                            && (fits == null
+                                    || fits.test(
+                                            record.present(
+                                                    qos(record), false, false, 0, identifiers())));
+        }
+
+        private int qos(RecordView record) {
+            return Math.min(record.publishedQos(), subscription.maximumQos());
+        }
+
+        private int[] identifiers() {
+            int identifier = subscription.identifier();
+            return identifier == 0 ? NO_IDENTIFIERS : new int[] {identifier};
+        }
+
+        void open() {
+            open = true;
+            if (unstored == null && UnstoredShares.appliesTo(subscription.filter())) {
+                unstored = groups.joinUnstored(subscription.filter(), this);
+            }
+        }
+
+        @Override
+        public void deliverUnstored(ByteBuf single) {
+            var record = new RecordView();
+            record.load(single, session.context().delivery.services().clock().wallMillis());
+            session.offerUnstored(record, Target.of(session, List.of(subscription)));
+            record.clear();
+            session.flush();
         }
 
         @Override
@@ -207,7 +243,7 @@ final class SharedSubscriptions {
         }
 
         @Override
-        public void consumer(QueueConsumer made) {
+        public void consumer(GroupConsumer made) {
             consumer = made;
             if (left) {
                 made.close();
@@ -247,6 +283,9 @@ final class SharedSubscriptions {
 
         void leave() {
             left = true;
+            if (unstored != null) {
+                unstored.close();
+            }
             if (session.closed()) {
                 end();
             } else if (consumer != null) {
@@ -262,29 +301,30 @@ final class SharedSubscriptions {
         }
 
         @Override
-        public boolean deliver(QueueDelivery delivery) {
-            QueueConsumer from = consumer;
-            boolean taken = from != null && open && session.takes() && hand(delivery, from);
+        public boolean deliver(RecordView record, PartitionKey partition, long tag) {
+            GroupConsumer from = consumer;
+            boolean taken =
+                    from != null && open && session.takes() && hand(record, partition, tag, from);
             refused |= !taken;
             return taken;
         }
 
-        private boolean hand(QueueDelivery delivery, QueueConsumer from) {
-            RecordView record = (RecordView) delivery.stored();
-            int qos = Math.min(record.publishedQos(), subscription.maximumQos());
+        private boolean hand(
+                RecordView record, PartitionKey partition, long tag, GroupConsumer from) {
+            int qos = qos(record);
             if (qos < 2) {
-                return !exactlyOnce.hasUnsent() && hand(record, qos, delivery.tag(), from);
+                return !exactlyOnce.hasUnsent() && hand(record, qos, tag, from);
             }
             boolean taken =
-                    exactlyOnce.deliver(delivery, from, subscription, this::transferSettled);
+                    exactlyOnce.deliver(
+                            record, partition, tag, from, subscription, this::transferSettled);
             unsettledTransfers += taken ? 1 : 0;
             return taken;
         }
 
-        private boolean hand(RecordView record, int qos, long tag, QueueConsumer from) {
+        private boolean hand(RecordView record, int qos, long tag, GroupConsumer from) {
             boolean retainFlag = subscription.retainAsPublished() && record.publishedRetained();
-            int own = subscription.identifier();
-            int[] identifiers = own == 0 ? NO_IDENTIFIERS : new int[] {own};
+            int[] identifiers = identifiers();
             if (qos == 0) {
                 boolean taken = session.hand(record.present(0, retainFlag, false, 0, identifiers));
                 if (taken) {
@@ -309,9 +349,14 @@ final class SharedSubscriptions {
         }
 
         @Override
-        public void closed(Refusal reason) {
-            if (reason.reason() == Reason.UNKNOWN_RESOURCE && !left && joined == null) {
-                join(refusal -> {}); // The group was deleted after its other members left.
+        public void lost() {
+            if (!left && joined == null) {
+                join(
+                        refusal -> {
+                            if (refusal != null) {
+                                session.fail(refusal);
+                            }
+                        });
             }
         }
     }

@@ -133,6 +133,7 @@ final class StoredSession extends IncrementalState {
     long willDelaySeconds;
     final Map<String, Subscription> subscriptions = new LinkedHashMap<>();
     final FilterStarts filterStarts = new FilterStarts();
+    final FilterForms filterForms = new FilterForms();
 
     /** The id of the table that supplies the positions missing from {@link #positions}. */
     long tableId = PositionTable.NONE.id();

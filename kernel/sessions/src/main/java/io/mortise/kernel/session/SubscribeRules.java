@@ -38,7 +38,7 @@ final class SubscribeRules {
         }
         // A claim keeps others out, so its filter must be allowed even if it has wildcards.
         boolean checkedLater = wildcard(filter.text()) && !subscription.exclusive();
-        if (checkedLater || mayRead(who, delivery, filter.text())) {
+        if (checkedLater || mayReadAtAnyDepth(who, delivery, filter.text())) {
             return null;
         }
         delivery.services()
@@ -54,7 +54,15 @@ final class SubscribeRules {
                 "user '" + who.principal().name() + "' may not read " + filter);
     }
 
-    private static boolean wildcard(String filter) {
+    /** A rule's {@code +} matches the text {@code #}, so the deepest address is checked too. */
+    private static boolean mayReadAtAnyDepth(
+            ClientSubscriber who, DeliveryLoop delivery, String filter) {
+        return mayRead(who, delivery, filter)
+                && (!filter.endsWith("#")
+                        || mayRead(who, delivery, filter + "/#".repeat(AddressText.MAX_LEVELS)));
+    }
+
+    static boolean wildcard(String filter) {
         return filter.indexOf('+') >= 0 || filter.indexOf('#') >= 0;
     }
 

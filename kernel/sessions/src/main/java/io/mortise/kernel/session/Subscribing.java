@@ -17,12 +17,14 @@ import io.mortise.spi.broker.Session.UnsubscribeCallback;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
+import io.mortise.spi.broker.Unsubscription;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,8 +52,9 @@ final class Subscribing {
     private final PositionSaver saver;
     private final RetainedDelivery retained;
     private final Journal journal;
-    private final UnsettledPositions unsettled;
-    private final PositionTables tables;
+    private final SessionBackend backend;
+    private final SharedTables tables;
+    private final SessionMetadata metadata;
     private final ExclusiveSubscriptions exclusive;
 
     /**
@@ -69,7 +72,7 @@ final class Subscribing {
             ReadingPlaces places,
             PositionSaver saver,
             RetainedDelivery retained,
-            Journal journal,
+            SessionBackend backend,
             SessionHost host,
             List<Subscription> noted) {
         this.session = session;
@@ -78,10 +81,11 @@ final class Subscribing {
         this.places = places;
         this.saver = saver;
         this.retained = retained;
-        this.journal = journal;
-        this.unsettled = host.unsettled();
+        this.journal = backend.journal();
+        this.backend = backend;
         this.tables = host.tables();
-        this.exclusive = new ExclusiveSubscriptions(host, journal.key(), noted);
+        this.metadata = host.metadata();
+        this.exclusive = new ExclusiveSubscriptions(backend, noted);
         noted.forEach(subscription -> this.noted.put(subscription.filter(), subscription));
     }
 
@@ -188,7 +192,7 @@ final class Subscribing {
                                 subscriptions,
                                 session.filterStarts(),
                                 places::rewind)
-                        .run(replay, starts);
+                        .run(replay, starts, feed -> backlogStart(replay.filter().text(), feed));
         session.rewound();
         if (journal.kept()) {
             journal.note(SessionEvents.filtersStart(session.filterStarts()));
@@ -197,6 +201,15 @@ final class Subscribing {
         Map<PartitionKey, Long> rewound = new HashMap<>(from);
         rewound.replaceAll((partition, end) -> Math.min(end, offsets.getOrDefault(partition, end)));
         return rewound;
+    }
+
+    /** Returns where a filter's backlog begins, if it was also requested without a replay. */
+    private long backlogStart(String filter, Feed feed) {
+        return (session.filterForms().get(filter) & FilterForms.PLAIN) == 0
+                ? Long.MAX_VALUE
+                : Math.max(
+                        places.position(feed).offset(),
+                        session.filterStarts().offset(filter, feed.key()));
     }
 
     /**
@@ -302,6 +315,7 @@ final class Subscribing {
         Subscription subscription = Rewind.withoutReplay(requested);
         boolean isNew = subscriptions.add(subscription);
         boolean unchanged = continues(requested);
+        boolean formAdded = addForm(requested, isNew || unchanged);
         if (!unchanged) {
             saver.subscribed();
         }
@@ -309,11 +323,11 @@ final class Subscribing {
         Map<PartitionKey, Long> from =
                 starts == null || unchanged ? ends : rewind(requested, starts, ends);
         RetainedDelivery.Wish wish = retained.take(subscription, isNew);
-        Journal.Confirmation then =
+        Journal.Confirmation confirm =
                 refusal -> {
                     all.completed(refusal);
                     if (journal.kept()) {
-                        unsettled.noted(journal.key(), from);
+                        backend.noted(from);
                     }
                     if (refusal == null) {
                         retained.confirmed(wish);
@@ -324,7 +338,8 @@ final class Subscribing {
                         session.proceed();
                     }
                 };
-        if (unchanged) {
+        Journal.Confirmation then = refusal -> wish.whenSearched(() -> confirm.completed(refusal));
+        if (unchanged && !formAdded) {
             session.context().turn.loop().execute(() -> then.completed(null));
         } else {
             noted.remove(subscription.filter());
@@ -393,6 +408,78 @@ final class Subscribing {
                 });
     }
 
+    /**
+     * Records whether a request has a replay, and returns true if that is a change.
+     *
+     * @param onlyRequest true if an unlisted filter had no other request before
+     */
+    private boolean addForm(Subscription requested, boolean onlyRequest) {
+        int listed = session.filterForms().get(requested.filter().text());
+        int form = requested.replay() == null ? FilterForms.PLAIN : FilterForms.REPLAY;
+        int forms =
+                listed
+                        | form
+                        | (listed == FilterForms.UNLISTED && !onlyRequest ? FilterForms.PLAIN : 0);
+        boolean changed = forms != listed && forms != FilterForms.PLAIN;
+        if (changed) {
+            setForms(requested.filter(), forms, _ -> {});
+        }
+        return changed;
+    }
+
+    private void setForms(AddressFilter filter, int forms, Journal.Confirmation then) {
+        session.filterForms().put(filter.text(), forms);
+        if (metadata.storesFilterForms()) {
+            journal.note(SessionEvents.forms(filter.text(), forms), then);
+        } else {
+            session.context().turn.loop().execute(() -> then.completed(null));
+        }
+    }
+
+    /** Ends the subscriptions for which no other request remains. */
+    void withdraw(List<Unsubscription> requests, UnsubscribeCallback callback) {
+        List<Boolean> existed = new ArrayList<>();
+        Set<AddressFilter> ending = new LinkedHashSet<>();
+        var all =
+                new Confirmations(
+                        session.context().turn.loop(),
+                        requests.size() + 1,
+                        failed -> callback.completed(existed, failed));
+        for (Unsubscription request : requests) {
+            AddressFilter filter = request.filter();
+            boolean found =
+                    !request.asWritten().equals(filter)
+                            && subscriptions.contains(request.asWritten())
+                            && ending.add(request.asWritten());
+            if (session.filterForms().get(filter.text())
+                    == (FilterForms.PLAIN | FilterForms.REPLAY)) {
+                found = true;
+                setForms(
+                        filter,
+                        request.replay() ? FilterForms.PLAIN : FilterForms.REPLAY,
+                        all::completed);
+            } else {
+                found |= isSubscribed(request) && ending.add(filter);
+                all.completed(null);
+            }
+            existed.add(found);
+        }
+        unsubscribe(List.copyOf(ending), (_, failed) -> all.completed(failed));
+    }
+
+    private boolean isSubscribed(Unsubscription request) {
+        Subscription subscription = subscriptions.find(request.filter());
+        if (subscription == null || !request.replay()) {
+            return subscription != null || shared.contains(request.filter());
+        }
+        int forms = session.filterForms().get(request.filter().text());
+        // A replay that 0.6.0 stored is unlisted, and can only be told by its retain handling.
+        return forms == FilterForms.REPLAY
+                || (forms == FilterForms.UNLISTED
+                        && subscription.retainHandling()
+                                == Subscription.RetainHandling.DO_NOT_SEND);
+    }
+
     void unsubscribe(List<AddressFilter> filters, UnsubscribeCallback callback) {
         List<Boolean> existed = new ArrayList<>();
         List<AddressFilter> removed = new ArrayList<>();
@@ -404,6 +491,7 @@ final class Subscribing {
             if (there) {
                 removed.add(filter);
                 session.filterStarts().remove(filter.text());
+                session.filterForms().remove(filter.text());
             }
         }
         Confirmations all =

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.runtime.LogText;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +29,7 @@ final class SubscriptionWarnings {
                         + " a shared subscription keep their order, but not relative to those of"
                         + " the others. If that matters, use one subscription for both. Further"
                         + " such clients are not logged",
-                    printable(clientId));
+                    LogText.printable(clientId));
         }
-    }
-
-    private static String printable(String text) {
-        return text.replaceAll("\\p{Cntrl}", "?");
     }
 }

@@ -4,12 +4,12 @@ package io.mortise.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.kernel.delivery.append.LoopTurn;
-import io.mortise.kernel.delivery.loop.LoopContexts;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.delivery.publish.PublishRules;
 import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Address;
@@ -21,24 +21,31 @@ import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 
 /**
  * Publishes the broker's status below {@code $SYS/broker/}. The messages are retained in memory
  * only and are not written to a log. The values cover the whole node, so only the default tenant
- * receives them. Thread-safe.
+ * receives them. The states of bridges are retained here too, for each tenant. Thread-safe.
  */
 public final class SysTopics {
     private static final PartitionKey NO_LOG = new PartitionKey(new TopicId(new UUID(0, 0)), 0);
 
-    private final LoopContexts contexts;
+    private static final int MAX_BRIDGE_STATES = 10_000;
+    private static final int MAX_BRIDGE_STATE_BYTES = 1024;
+
+    private final BiConsumer<TenantId, ByteBuf> subscribers;
+    private final Map<TenantId, Integer> bridgeStates = new HashMap<>();
     private final Clock clock;
     private final RetainedIndex index = new RetainedIndex();
     private long published;
 
-    SysTopics(LoopContexts contexts, Clock clock) {
-        this.contexts = contexts;
+    SysTopics(BiConsumer<TenantId, ByteBuf> subscribers, Clock clock) {
+        this.subscribers = subscribers;
         this.clock = clock;
     }
 
@@ -55,7 +62,39 @@ public final class SysTopics {
         ByteBuf single = SingleMessage.encode(message, now);
         String key = StateLog.key(TenantId.DEFAULT, address);
         index.put(RetainedMessage.of(key, NO_LOG, 0, published++, now, single));
-        contexts.deliverUnstored(TenantId.DEFAULT, single);
+        subscribers.accept(TenantId.DEFAULT, single);
+    }
+
+    /** Sets the retained state of a bridge, or clears it if the payload is empty or is refused. */
+    synchronized @Nullable Refusal retainBridgeState(TenantId tenant, Message state) {
+        String key = StateLog.key(tenant, state.address().toString());
+        if (index.get(key) != null) {
+            index.remove(key);
+            bridgeStates.computeIfPresent(tenant, (_, count) -> count == 1 ? null : count - 1);
+        }
+        if (!state.payload().isReadable()) {
+            return null;
+        }
+        long now = clock.wallMillis();
+        var message =
+                new Message(
+                        state.address(),
+                        state.payload(),
+                        state.headers(),
+                        (byte) 0,
+                        true,
+                        state.expirySeconds());
+        ByteBuf single = SingleMessage.encode(message, now);
+        if (single.readableBytes() > MAX_BRIDGE_STATE_BYTES
+                || bridgeStates.getOrDefault(tenant, 0) >= MAX_BRIDGE_STATES) {
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    "a tenant may have %d states of bridges, of %d bytes each"
+                            .formatted(MAX_BRIDGE_STATES, MAX_BRIDGE_STATE_BYTES));
+        }
+        bridgeStates.merge(tenant, 1, Integer::sum);
+        index.put(RetainedMessage.of(key, NO_LOG, 0, published++, now, single));
+        return null;
     }
 
     /** Returns true if a message is a {@code $SYS} message. */
@@ -63,44 +102,12 @@ public final class SysTopics {
         return message.partition().equals(NO_LOG);
     }
 
-    /**
-     * Returns a view that serves {@code $SYS} addresses from here and all others from {@code
-     * stored}.
-     */
-    RetainedMessages beside(RetainedMessages stored) {
-        return new RetainedMessages() {
-            @Override
-            public RetainedIndex.Page matching(
-                    TenantId tenant, AddressFilter filter, @Nullable String from) {
-                return ours(tenant, filter.text())
-                        ? match(filter, from)
-                        : stored.matching(tenant, filter, from);
-            }
-
-            @Override
-            public void load(
-                    List<RetainedMessage> messages,
-                    LoopTurn turn,
-                    RetainedCache.Callback callback) {
-                stored.load(messages, turn, callback);
-            }
-
-            @Override
-            public @Nullable RetainedMessage at(TenantId tenant, String address) {
-                return ours(tenant, address) ? get(address) : stored.at(tenant, address);
-            }
-        };
+    synchronized RetainedIndex.Page match(
+            TenantId tenant, AddressFilter filter, @Nullable String from) {
+        return index.match(tenant, filter, from, 0);
     }
 
-    private static boolean ours(TenantId tenant, String text) {
-        return text.startsWith("$SYS/") && tenant.equals(TenantId.DEFAULT);
-    }
-
-    private synchronized RetainedIndex.Page match(AddressFilter filter, @Nullable String from) {
-        return index.match(TenantId.DEFAULT, filter, from, 0);
-    }
-
-    private synchronized @Nullable RetainedMessage get(String address) {
-        return index.get(StateLog.key(TenantId.DEFAULT, address));
+    synchronized @Nullable RetainedMessage get(TenantId tenant, String address) {
+        return index.get(StateLog.key(tenant, address));
     }
 }

@@ -8,7 +8,8 @@
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code
  * delivery.lookup}, {@code delivery.loop}, {@code delivery.message}, {@code delivery.publish},
- * {@code postings}, {@code queue}, {@code record}, {@code routing}, {@code state}, {@code timer}.
+ * {@code link}, {@code mirror}, {@code postings}, {@code queue}, {@code queue.core}, {@code
+ * record}, {@code routing}, {@code runtime}, {@code state} and {@code timer}.
  *
  * <ul>
  *   <li>State confirmed by a CONNACK, SUBACK, PUBREC or PUBACK survives a crash ({@code

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.delivery.publish.DelayedPublishes;
+import io.mortise.spi.broker.Session.End;
 
 import org.junit.jupiter.api.Test;
 
@@ -73,5 +74,53 @@ public abstract class DelayedExactlyOnceSuite {
                         World.message("$delayed/600/t", payload, 2),
                         refusal -> results.add(refusal == null));
         return results;
+    }
+
+    @Test
+    void dueMessagesKeepTheirOrderAndAreRetainedThroughACrashAtAnyStep() {
+        boolean finished = false;
+        for (int steps = 0; !finished; steps += 7) {
+            World world = new World(1, storage, true);
+            world.storage.addTopic("t", 4);
+            world.run(100);
+            Client reader = world.connected("reader", false, 3600, 100);
+            reader.subscribe("t/#", 1);
+            reader.close(End.NORMAL);
+            Client live = world.subscribed("live", "t/#", 1);
+            Client publisher = world.connected("p");
+            for (int i = 0; i < 20; i++) {
+                int number = (i + 10) % 20;
+                publisher
+                        .session()
+                        .publish(
+                                World.message(
+                                        "$delayed/" + (1 + number / 10) + "/t/" + number,
+                                        "" + number,
+                                        1,
+                                        number % 10 == 3,
+                                        -1),
+                                _ -> {});
+            }
+            world.run(990);
+            world.clock.jumpWallMillis(5_000);
+            for (int i = 0; i < steps; i++) {
+                if (!world.scheduler.runOne()) {
+                    world.scheduler.advanceNanos(200_000);
+                }
+            }
+            finished = live.payloads().size() == 20;
+            assertThat(live.payloads()).isEqualTo(World.numbers(0, live.payloads().size()));
+            assertThat(steps).isLessThan(2_000);
+            world.crash();
+            reader = world.connected("reader", false, 3600, 100);
+            world.run(1_000);
+            assertThat(reader.payloads())
+                    .as("crash after %d steps", steps)
+                    .isEqualTo(World.numbers(0, 20));
+            Client late = world.subscribed("late", "t/#", 1);
+            world.run(100);
+            assertThat(late.payloads()).containsExactlyInAnyOrder("3", "13");
+            world.close();
+        }
     }
 }

@@ -34,7 +34,10 @@ class ResendAccessTest {
         world.run(100);
 
         assertThat(second.payloads()).containsExactly("open");
-        assertThat(world.registry.online(StateLog.key(TenantId.DEFAULT, "s")).inFlight().size())
+        assertThat(
+                        ((OnlineSession) world.registry.holder(StateLog.key(TenantId.DEFAULT, "s")))
+                                .inFlight()
+                                .size())
                 .isZero();
     }
 }

@@ -93,6 +93,43 @@ class SessionFaultsTest {
     }
 
     @Test
+    void clientsThatConnectDuringTheRecoveryWaitForTheirSessions() {
+        world.topics.add("t", 1);
+        record();
+        publishExactlyOnce(kept("c"), 1, "first");
+        world.run(50);
+        List<Client> early = new ArrayList<>();
+
+        world.crash(
+                () -> {
+                    early.add(world.connect("late", false, 3600, 10, null));
+                    world.run(9_000);
+                });
+
+        assertThat(early.getFirst().refused).isNull();
+        early.getFirst().session().start();
+        world.run(100);
+        assertThat(early.getFirst().payloads()).containsExactly("first");
+    }
+
+    @Test
+    void clientsAreRefusedIfTheRecoveryTakesTooLong() {
+        List<Client> early = new ArrayList<>();
+
+        world.crash(
+                () -> {
+                    early.add(world.connect("waits"));
+                    world.run(10_100);
+                    early.add(world.connect("refused at once"));
+                    world.run(1);
+                });
+
+        assertThat(early)
+                .extracting(it -> it.refused)
+                .containsExactly(SessionRegistry.NOT_READY, SessionRegistry.NOT_READY);
+    }
+
+    @Test
     void aSubscriptionThatIsThereNeedsNoDisk() {
         world.topics.add("t", 1);
         Client first = kept("c");
@@ -294,5 +331,35 @@ class SessionFaultsTest {
         world.run(50);
         assertThat(Objects.requireNonNull(second.refused).reason()).isEqualTo(Reason.NOT_READY);
         assertThat(again("c").session().present()).isTrue();
+    }
+
+    @Test
+    void recoveryMarkPassesOtherRecordsButNoPendingPublish() {
+        world.topics.add("t", 1);
+        record();
+        Client client = kept("c");
+        log("__mortise_sessions", "c").forceNanos = 15_000_000_000L;
+        publishExactlyOnce(client, 1, "once");
+        world.run(12_000);
+        assertThat(marks()).as("while the journal entry is not durable").containsExactly(0L);
+        log("__mortise_sessions", "c").forceNanos = 1_000_000;
+        world.run(30_000);
+        assertThat(marks()).containsExactly(1L);
+
+        publishExactlyOnce(world.connected("clean"), 1, "other");
+        world.run(100);
+        world.crash();
+        world.run(100);
+        assertThat(marks()).as("after a recovery").containsExactly(2L);
+        publishExactlyOnce(again("c"), 1, "once");
+        world.run(100);
+        assertThat(stored()).containsExactly("once", "other");
+    }
+
+    private List<Long> marks() {
+        List<Long> offsets = new ArrayList<>();
+        StateLog<Long> marks = world.registry.marks().log();
+        marks.shards().forEach(shard -> marks.each(shard, (_, from) -> offsets.add(from)));
+        return offsets;
     }
 }

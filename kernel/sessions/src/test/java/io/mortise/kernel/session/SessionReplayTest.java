@@ -12,6 +12,7 @@ import io.mortise.spi.broker.ReplayStart;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Subscription.RetainHandling;
+import io.mortise.spi.broker.Unsubscription;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -163,5 +164,104 @@ class SessionReplayTest {
         client.subscribe(replay("t/more", 1));
         assertThat(client.refused).isNull();
         assertThat(client.payloads()).containsExactly("old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFilterRequestedInBothFormsLastsUntilBothAreWithdrawn(boolean replayFirst) {
+        world.topics.add("t", 1);
+        Client client = world.connected("s", false, 3600, 10);
+        client.subscribe("t/#", 1);
+        client.subscribe(replay("t/#", 1));
+        client.close(End.NORMAL);
+        world.run(30_000);
+        world.crash();
+        client = world.connected("s", false, 3600, 10);
+        var filter = new AddressFilter("t/#");
+        for (boolean replay : List.of(replayFirst, !replayFirst)) {
+            client.session()
+                    .withdraw(List.of(new Unsubscription(filter, filter, replay)), (_, _) -> {});
+            world.connected("p").publish("t/a", "live", 1);
+            world.run(100);
+            assertThat(client.payloads()).containsExactly("live");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplayKeepsTheOlderBacklogOfTheSameFilter(boolean crash) {
+        world.topics.add("t", 3);
+        Client publisher = world.connected("p");
+        publisher.publish("t/0", "before the subscription", 1);
+        world.run(50);
+        Client first = world.connected("s", false, 3600, 2);
+        first.subscribe("t/#", 1);
+        first.answers = false;
+        World.numbers(0, 20).forEach(it -> publisher.publish("t/" + it, it, 1));
+        world.run(5_000);
+        publisher.publish("t/0", "20", 1);
+        world.run(50);
+        first.subscribe(
+                new Subscription(
+                        new AddressFilter("t/#"),
+                        1,
+                        false,
+                        false,
+                        RetainHandling.SEND,
+                        0,
+                        false,
+                        new ReplayStart(ReplayStart.Kind.AGE, 1_000)));
+        if (crash) {
+            world.crash();
+        } else {
+            first.close(End.NORMAL);
+        }
+        Client second = world.connected("s", false, 3600, 10);
+        world.run(500);
+        assertThat(second.payloads()).isEqualTo(World.numbers(0, 21));
+    }
+
+    @Test
+    void aFilterThatWasStoredWithItsPrefixCanBeWithdrawn() {
+        Client client = world.subscribed("s", "$queue/x", 1);
+        var request =
+                new Unsubscription(
+                        new AddressFilter("$share/$queue/x"), new AddressFilter("$queue/x"), false);
+        List<Boolean> existed = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            client.session().withdraw(List.of(request), (found, _) -> existed.addAll(found));
+            world.run(50);
+        }
+        assertThat(existed).containsExactly(true, false);
+    }
+
+    @Test
+    void aResumedReplayFromATimeOmitsOlderRecordsBehindItsFirst() {
+        world.topics.add("t", 1);
+        long start = world.clock.wallMillis() + 60_000;
+        Client publisher = world.connected("p");
+        for (int i = 0; i < 7; i++) {
+            world.clock.jumpWallMillis(i % 2 == 0 ? 120_000 : -120_000);
+            publisher.publish("t/a", "" + i, 1);
+            world.run(50);
+        }
+        Client first = world.connected("s", false, 3600, 1);
+        first.answers = false;
+        first.subscribe(
+                new Subscription(
+                        new AddressFilter("t/#"),
+                        1,
+                        false,
+                        false,
+                        RetainHandling.SEND,
+                        0,
+                        false,
+                        new ReplayStart(ReplayStart.Kind.TIME, start)));
+        first.close(End.NORMAL);
+        world.run(100);
+        world.crash();
+        Client second = world.connected("s", false, 3600, 10);
+        world.run(500);
+        assertThat(second.payloads()).containsExactly("0", "2", "4", "6");
     }
 }

@@ -185,6 +185,49 @@ class SharedSubscriptionTest {
         publisher.publish("t/a", "open", 1);
         world.run(50);
         assertThat(client.payloads()).containsExactly("open");
+        world.run(5_000);
+        world.denied.clear();
+        world.run(2_000);
+        assertThat(client.payloads()).containsExactly("open", "secret");
+    }
+
+    @Test
+    void newMessagesDoNotOvertakeThoseThatARuleHasMadeReadable() {
+        Client worker = world.subscribed("worker", "$share/g/t/#", 1);
+        Client publisher = world.connected("publisher");
+        world.denied.add("READ t/a");
+        publisher.publish("t/a", "first", 1);
+        world.run(2_300);
+        world.denied.clear();
+        publisher.publish("t/a", "second", 1);
+        world.run(2_000);
+        assertThat(worker.payloads()).containsExactly("first", "second");
+    }
+
+    @Test
+    void unreadableMessagesBlockNoOthersAndSurviveACrashInOrder() {
+        world.topics.add("wide", 4);
+        List<String> secrets = new ArrayList<>();
+        List<String> open = new ArrayList<>();
+        Client worker = world.connected("worker", false, 3600, 3);
+        worker.subscribe("$share/g/wide/#", 1);
+        for (int name = 0; name < 10; name++) {
+            world.denied.add("READ wide/" + name);
+        }
+        Client publisher = world.connected("publisher");
+        for (String number : World.numbers(0, 500)) {
+            int name = world.random.nextInt(20);
+            (name < 10 ? secrets : open).add(number);
+            publisher.publish("wide/" + name, number, 1);
+            world.run(name % 7 == 0 ? 50 : 0);
+        }
+        world.run(15_000);
+        assertThat(worker.payloads()).isEqualTo(open);
+        world.crash();
+        world.denied.clear();
+        worker = world.connected("worker", false, 3600, 3);
+        world.run(5_000);
+        assertThat(worker.payloads()).isEqualTo(secrets);
     }
 
     @Test

@@ -96,7 +96,7 @@ final class World {
         for (int i = 0; i < 3; i++) {
             loops.add(new Loop());
         }
-        registry = start();
+        start(() -> {});
     }
 
     private final class Loop implements Executor {
@@ -106,7 +106,7 @@ final class World {
         }
     }
 
-    private SessionRegistry start() {
+    private void start(Runnable beforeRecovery) {
         Counters metrics = new Counters();
         // so small that even short histories meet them
         Postings postings =
@@ -126,25 +126,35 @@ final class World {
         }
         QueueRegistry queues = new QueueRegistry(services, metrics);
         SessionRegistry made =
-                new SessionRegistry(services, queues, random, metrics, storage.index());
+                new SessionRegistry(
+                        services, queues, random, metrics, storage.index(), SessionMetadata.EMPTY);
+        registry = made;
+        beforeRecovery.run();
         boolean[] started = new boolean[1];
         queues.start().thenCompose(done -> made.start()).thenRun(() -> started[0] = true);
         run(200);
         if (!started[0]) {
             throw new AssertionError("sessions did not start");
         }
-        return made;
+        if (services.held() instanceof BrokerHeldMessages held) {
+            held.startRounds(made.copies());
+        }
     }
 
     /** The process dies: what was not durable is gone, and so is every task. */
     void crash() {
+        crash(() -> {});
+    }
+
+    /** Like {@link #crash()}, and runs a step before the new registry recovers its sessions. */
+    void crash(Runnable beforeRecovery) {
         scheduler.clear();
         storage.crash();
         postingsFiles.crash();
         for (int i = 0; i < loops.size(); i++) {
             loops.set(i, new Loop());
         }
-        registry = start();
+        start(beforeRecovery);
     }
 
     void close() {

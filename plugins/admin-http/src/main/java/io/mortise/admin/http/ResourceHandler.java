@@ -42,6 +42,8 @@ import java.util.stream.Collectors;
  * kernel processes a request, so pipelined requests are answered in order.
  */
 final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
+    private static final String IN_SYNC = "/health/in-sync";
+
     private static final Logger LOG = LoggerFactory.getLogger(ResourceHandler.class);
 
     private final KernelServices kernel;
@@ -118,7 +120,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
 
     private CompletionStage<FullHttpResponse> handlePublic(FullHttpRequest request, String path) {
         HttpMethod method = request.method();
-        if (path.equals("/health/live") || path.equals("/health/ready")) {
+        if (path.equals("/health/live") || path.equals("/health/ready") || path.equals(IN_SYNC)) {
             return completedFuture(health(path));
         } else if (path.equals(CallerResolver.LOGIN) && method.equals(HttpMethod.POST)) {
             byte[] body = ByteBufUtil.getBytes(request.content());
@@ -150,6 +152,13 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
     private FullHttpResponse health(String path) {
         Administration.Health health = administration.publicHealth();
         boolean good = path.endsWith("live") ? health.live() : health.ready();
+        List<String> waitingFor = health.waitingFor();
+        if (path.equals(IN_SYNC) && administration.awaitsFounder()) {
+            good = true;
+        } else if (good && path.equals(IN_SYNC) && !administration.isInSync()) {
+            good = false;
+            waitingFor = List.of("this node has not caught up with the active node");
+        }
         StringBuilder body = new StringBuilder("{\"status\":");
         body.append(Responses.quoted(good ? "UP" : "DOWN"));
         String role = administration.role();
@@ -157,7 +166,7 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
             body.append(",\"role\":").append(Responses.quoted(role));
         }
         body.append(",\"waitingFor\":[");
-        append(body, health.waitingFor());
+        append(body, waitingFor);
         body.append("],\"degraded\":[");
         append(body, health.degraded());
         body.append("],\"alarms\":[");
@@ -224,7 +233,13 @@ final class ResourceHandler extends SimpleChannelInboundHandler<FullHttpRequest>
                         LOG.error(
                                 "An admin HTTP request failed unexpectedly; closing its connection",
                                 failed);
-                        context.close();
+                        Responses.send(
+                                context,
+                                false,
+                                Responses.problem(
+                                        HttpResponseStatus.INTERNAL_SERVER_ERROR,
+                                        Reason.INTERNAL_ERROR,
+                                        "the request failed; see the broker's log"));
                     } else {
                         Responses.send(context, keepAlive, repeatable ? ifRoom(response) : response)
                                 .addListener(_ -> context.channel().config().setAutoRead(true));

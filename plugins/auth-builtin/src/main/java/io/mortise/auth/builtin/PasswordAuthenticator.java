@@ -4,7 +4,6 @@ package io.mortise.auth.builtin;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Authenticator.GeneratedSecret;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
@@ -71,7 +70,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         if (name == null || name.isEmpty() || password == null) {
             return false;
         }
-        StoredUser user = users.find(TenantId.DEFAULT, name);
+        StoredUser user = users.find(name);
         if (user == null && anonymous) {
             return false;
         }
@@ -88,7 +87,7 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         if (name == null || name.isEmpty()) {
             return Verdict.ABSTAIN;
         }
-        StoredUser user = users.find(TenantId.DEFAULT, name);
+        StoredUser user = users.find(name);
         if (user == null && anonymous) {
             return Verdict.ABSTAIN;
         }
@@ -99,8 +98,8 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         if (wrong.contains(name, credential, password)) {
             return DENIED;
         }
-        if (matches(user, password)) {
-            return Verdict.accept(new Principal(TenantId.DEFAULT, name, false));
+        if (matches(user, password) && user != null) {
+            return Verdict.accept(new Principal(user.tenant(), name, false));
         }
         wrong.add(name, credential, password);
         return DENIED;
@@ -121,13 +120,15 @@ final class PasswordAuthenticator implements ProofAuthenticator {
         }
         SecretHash secret = SecretHash.parse(stored.hash());
         ImportedHash imported = ImportedHash.parse(stored.hash());
-        if (secret == null && imported == null) {
+        MosquittoHash mosquitto = MosquittoHash.parse(stored.hash());
+        if (secret == null && imported == null && mosquitto == null) {
             return PasswordHash.parse(stored.hash()).matches(password);
         }
         if (secret != null && secret.matches(password)) {
             return true;
         }
-        if (imported != null && imported.matches(password)) {
+        if ((imported != null && imported.matches(password))
+                || (mosquitto != null && mosquitto.matches(password))) {
             replace(user, stored.withPasswordOf(keys(password, iterations)).text());
             return true;
         }

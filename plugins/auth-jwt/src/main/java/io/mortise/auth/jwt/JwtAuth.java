@@ -33,7 +33,12 @@ public final class JwtAuth implements AuthenticatorProvider {
                         config.text("userClaim"),
                         config.flag("checkUserName"),
                         TimeUnit.SECONDS.toMillis(seconds(config, "clockSkewSeconds", 0, 300)));
-        return new TokenAuthenticator(keys(context), rules, context.clock());
+        var identity =
+                new TokenIdentity(
+                        config.optional("tenantClaim"),
+                        config.optional("groupsClaim"),
+                        context.users());
+        return new TokenAuthenticator(keys(context), rules, identity, context.clock());
     }
 
     private static Keys keys(AuthenticatorContext context) {

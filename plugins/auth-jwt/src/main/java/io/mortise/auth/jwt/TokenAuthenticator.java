@@ -7,11 +7,9 @@ import com.nimbusds.jwt.SignedJWT;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.BearerAuthenticator;
 import io.mortise.spi.security.Credentials;
-import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +23,13 @@ import java.text.ParseException;
 final class TokenAuthenticator implements BearerAuthenticator {
     private final Keys keys;
     private final TokenRules rules;
+    private final TokenIdentity identity;
     private final Clock clock;
 
-    TokenAuthenticator(Keys keys, TokenRules rules, Clock clock) {
+    TokenAuthenticator(Keys keys, TokenRules rules, TokenIdentity identity, Clock clock) {
         this.keys = keys;
         this.rules = rules;
+        this.identity = identity;
         this.clock = clock;
     }
 
@@ -66,12 +66,18 @@ final class TokenAuthenticator implements BearerAuthenticator {
                 return deny(String.valueOf(fault));
             }
             return keys.verify(token)
-                    ? Verdict.accept(
-                            new Principal(TenantId.DEFAULT, user, false),
-                            rules.lifeMillis(claims, nowMillis))
+                    ? accept(claims, user, rules.lifeMillis(claims, nowMillis))
                     : deny("the token is not signed by a known key");
         } catch (ParseException _) {
             return deny("the token's claims cannot be parsed");
+        }
+    }
+
+    private Verdict accept(JWTClaimsSet claims, String user, long lifeMillis) {
+        try {
+            return Verdict.accept(identity.admission(claims, user, lifeMillis));
+        } catch (IllegalArgumentException invalid) {
+            return deny(String.valueOf(invalid.getMessage()));
         }
     }
 

@@ -13,6 +13,7 @@ import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.UserStore;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
+import io.mortise.spi.testing.MemoryAccessControl;
 import io.mortise.spi.testing.TestMetrics;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ import java.util.random.RandomGenerator;
 final class World implements AuthenticatorContext {
     final FakeClock clock = new FakeClock();
     final FakeScheduler scheduler = new FakeScheduler(clock);
+    final UserStore users = new MemoryAccessControl().users();
     private final Map<String, String> settings =
             new HashMap<>(
                     Map.of(
@@ -90,6 +92,6 @@ final class World implements AuthenticatorContext {
 
     @Override
     public UserStore users() {
-        throw new AssertionError("tokens know their users");
+        return users;
     }
 }

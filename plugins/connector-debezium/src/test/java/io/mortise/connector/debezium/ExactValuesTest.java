@@ -98,6 +98,27 @@ class ExactValuesTest {
     }
 
     @Test
+    void aDomainOverHstoreHasTheTextOfPostgres() throws Exception {
+        pipelines.execute(
+                Store.POSTGRESQL,
+                """
+                CREATE DOMAIN labels AS hstore;
+                CREATE DOMAIN own_labels AS labels;
+                CREATE TABLE labelled (id int PRIMARY KEY, plain labels, nested own_labels, t text);
+                INSERT INTO labelled SELECT id, h, h, h::text FROM (VALUES (1, ''::hstore),
+                  (2, hstore(ARRAY['z', 'ü', 'aa', 'b"c', ''], ARRAY[NULL, 'NULL', 'x, y=z', '\\', '']))
+                ) v (id, h)
+                """);
+        String topic = pipelines.capture(Store.POSTGRESQL, "labelled");
+        pipelines.broker.read(topic, 2);
+        pipelines.execute(Store.POSTGRESQL, "UPDATE labelled SET id = id");
+        for (var record : pipelines.broker.read(topic, 4)) {
+            var row = JSON.readTree(record.value());
+            assertThat(List.of(row.get("plain"), row.get("nested"))).containsOnly(row.get("t"));
+        }
+    }
+
+    @Test
     void outputSettingsOfPostgresChangeNoValue() throws Exception {
         pipelines.execute(
                 Store.POSTGRESQL,

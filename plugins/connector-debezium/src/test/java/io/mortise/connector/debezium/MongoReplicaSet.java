@@ -69,7 +69,7 @@ final class MongoReplicaSet implements AutoCloseable {
     }
 
     String uri() {
-        return "mongodb://127.0.0.1:" + port + "/?replicaSet=rs&serverSelectionTimeoutMS=500";
+        return "mongodb://127.0.0.1:" + port + "/?replicaSet=rs&serverSelectionTimeoutMS=2000";
     }
 
     MongoCollection<Document> items() {

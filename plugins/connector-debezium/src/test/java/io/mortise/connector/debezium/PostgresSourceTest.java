@@ -3,6 +3,7 @@
 package io.mortise.connector.debezium;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
@@ -11,6 +12,7 @@ import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.debezium.client.Drivers;
 import io.mortise.connector.debezium.source.DebeziumConnector;
 import io.mortise.connector.jdbc.PostgresServer;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SourceConnector;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.connector.SourceConnectorTck;
@@ -19,6 +21,7 @@ import io.mortise.spi.testing.connector.SourceRun;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -142,6 +145,29 @@ class PostgresSourceTest extends SourceConnectorTck {
                                             LongStream.of(first + 999))
                                     .boxed()
                                     .toList());
+        }
+    }
+
+    @Test
+    void reportsTheSessionThatHoldsItsSlot() throws Exception {
+        long id = 800_000_000L;
+        try (var harness = new SourceHarness(connector(), "held", settings());
+                SourceRun earlier = harness.task();
+                SourceRun later = harness.task()) {
+            earlier.start();
+            earlier.bring(records -> !records.isEmpty());
+            give(List.of(id));
+            earlier.bring(records -> ids(records, id, id + 1).size() == 1);
+
+            assertThatThrownBy(later::start)
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageContainingAll(slot, "from 127.0.0.1", "wal_sender_timeout");
+
+            later.stop();
+            earlier.stop();
+            give(List.of(id + 1));
+            later.bring(records -> ids(records, id + 1, id + 2).size() == 1);
+            assertThat(ids(harness.records(), id, id + 2)).containsExactly(id, id + 1);
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.http;
 
+import io.mortise.connector.http.enrich.EnrichProcessor;
 import io.mortise.connector.http.sink.HttpSink;
 import io.mortise.connector.http.source.HttpSource;
 import io.mortise.spi.connector.Connector;
@@ -9,10 +10,10 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** Provides the HTTP sink and the HTTP source. */
+/** Provides the HTTP sink, the HTTP source and the processor {@code enrich}. */
 public final class HttpConnectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {
-        return List.of(new HttpSink(), new HttpSource());
+        return List.of(new HttpSink(), new HttpSource(), new EnrichProcessor());
     }
 }

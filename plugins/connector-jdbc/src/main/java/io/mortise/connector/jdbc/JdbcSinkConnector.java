@@ -63,6 +63,11 @@ final class JdbcSinkConnector implements SinkConnector {
     }
 
     @Override
+    public boolean acceptsReusedOffsets(Settings settings) {
+        return true;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         // A task connects only when its topics exist, but a missing driver is reported at once.
         SinkSettings.of(context.settings()).connection().requireDriver(drivers);
@@ -91,6 +96,6 @@ final class JdbcSinkConnector implements SinkConnector {
     @Override
     public List<RecordPreview> preview(TaskContext context, List<SinkRecord> records)
             throws RetriableException {
-        return RowPreviews.of(drivers, SinkSettings.of(context.settings()), records);
+        return RowPreviews.of(drivers, context, records);
     }
 }

@@ -250,6 +250,26 @@ class MqttPipelineTest {
     }
 
     @Test
+    void aTrialChecksTheKeyBeforeTheTableIsCreatedOrAltered() throws Exception {
+        broker.topic("keyed", 1);
+        broker.produce("keyed", "hall", "{\"id\": \"hall\", \"n\": 1}");
+        broker.produce("keyed", "hall", "{\"id\": \"pump\", \"n\": 1}");
+        broker.produce("keyed", "{\"id\": 1}", "{\"id\": 1.0, \"n\": 1}");
+        broker.produce("keyed", "{\"id\": 1}", "{\"id\": 2, \"n\": 1}");
+        String settings = "'pk.fields': 'id', 'auto.create': true, 'auto.evolve': true";
+        JsonNode trial = post("/connectors/try", "keyed", settings, "");
+        assertThat(trial.findValuesAsText("action"))
+                .containsExactly("upsert", "reject", "upsert", "reject");
+        assertThat(trial.at("/records/1/note").asText()).contains("differ in column 'id'");
+        trial = post("/connectors/try", "keyed", settings + ", 'key.conflicts': 'warn'", "");
+        assertThat(trial.findValuesAsText("action")).containsOnly("upsert");
+
+        postgres.execute("CREATE TABLE keyed (id int PRIMARY KEY)");
+        trial = post("/connectors/try", "keyed", settings, ", 'limit': 2");
+        assertThat(trial.findValuesAsText("action")).containsExactly("upsert", "reject");
+    }
+
+    @Test
     void aSampleHasMqttFieldsAndShowsNoSecret() throws Exception {
         String settings =
                 """

@@ -11,6 +11,7 @@ import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.connector.testing.ApacheKafka;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,24 +20,35 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Iceberg's sink with its catalog in PostgreSQL and its control topic in an Apache Kafka. */
+/** Iceberg's sink with its catalog in PostgreSQL and its control topic in Mortise or Kafka. */
 @Tag("deep")
 final class IcebergSinkTest {
     @TempDir Path folder;
 
     @Test
-    void tableHasEachRecordOnceAfterARestart() throws Exception {
+    void worksWithMortiseAlone() throws Exception {
+        int port = FreePorts.next();
+        checkRestartAndReset(port, "127.0.0.1:" + port);
+    }
+
+    @Test
+    void worksWithItsControlTopicInApacheKafka() throws Exception {
+        try (var kafka = new ApacheKafka()) {
+            checkRestartAndReset(FreePorts.next(), kafka.bootstrap());
+        }
+    }
+
+    private void checkRestartAndReset(int port, String bootstrap) throws Exception {
         Path data = folder.resolve("data");
         ConnectorArchive.drop("iceberg-kafka-connect", data.resolve(Definitions.PLUGIN));
-        try (var kafka = new ApacheKafka();
-                var catalog = new PostgresServer()) {
-            try (var broker = ConnectorBroker.start(data, Definitions.PLUGIN)) {
+        try (var catalog = new PostgresServer()) {
+            try (var broker = ConnectorBroker.start(data, port, Definitions.PLUGIN)) {
                 broker.topic("events", 2);
-                Definitions.create(broker, "lake", "events", settings(kafka, catalog));
+                Definitions.create(broker, "lake", "events", settings(bootstrap, catalog));
                 produce(broker, 0, 10);
                 awaitRows(broker, catalog, 10);
             }
-            try (var broker = ConnectorBroker.start(data, Definitions.PLUGIN)) {
+            try (var broker = ConnectorBroker.start(data, port, Definitions.PLUGIN)) {
                 produce(broker, 10, 13);
                 awaitRows(broker, catalog, 13);
 
@@ -50,7 +62,7 @@ final class IcebergSinkTest {
         }
     }
 
-    private String settings(ApacheKafka kafka, PostgresServer catalog) {
+    private String settings(String bootstrap, PostgresServer catalog) {
         return """
         connector.class=org.apache.iceberg.connect.IcebergSinkConnector
         iceberg.tables=shop.events
@@ -63,8 +75,7 @@ final class IcebergSinkTest {
         iceberg.control.commit.timeout-ms=3000
         iceberg.kafka.bootstrap.servers=%s
         """
-                .formatted(
-                        catalog.url(), catalog.user(), folder.resolve("lake"), kafka.bootstrap());
+                .formatted(catalog.url(), catalog.user(), folder.resolve("lake"), bootstrap);
     }
 
     private static void produce(ConnectorBroker broker, int from, int to) throws Exception {

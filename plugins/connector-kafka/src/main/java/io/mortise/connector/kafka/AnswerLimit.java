@@ -21,7 +21,10 @@ import java.util.Map;
  */
 public final class AnswerLimit implements MetricsReporter {
     private static final String REPORTERS = "metric.reporters";
-    private static final String FETCH_BYTES = "fetch.max.bytes";
+    static final String FETCH_BYTES = "fetch.max.bytes";
+
+    /** Keeps the configured fetch size, which a {@link FetchLimit} may lower later. */
+    private static final String CONFIGURED_BYTES = "mortise.fetch.max.bytes";
 
     /** The default for {@code fetch.max.bytes}. The response limit is twice the fetch size. */
     private static final int USUAL_FETCH_BYTES = 16 << 20;
@@ -31,6 +34,7 @@ public final class AnswerLimit implements MetricsReporter {
     /** Adds the response limit to a client configuration. */
     static void addTo(Map<String, Object> config) {
         config.putIfAbsent(FETCH_BYTES, USUAL_FETCH_BYTES);
+        config.put(CONFIGURED_BYTES, config.get(FETCH_BYTES));
         Object others = config.getOrDefault(REPORTERS, JmxReporter.class.getName());
         config.put(
                 REPORTERS,
@@ -39,7 +43,7 @@ public final class AnswerLimit implements MetricsReporter {
 
     @Override
     public void configure(Map<String, ?> config) {
-        long fetchBytes = Long.parseLong(String.valueOf(config.get(FETCH_BYTES)).strip());
+        long fetchBytes = Long.parseLong(String.valueOf(config.get(CONFIGURED_BYTES)).strip());
         maxResponseBytes = Math.clamp(2 * fetchBytes, 2 * USUAL_FETCH_BYTES, Integer.MAX_VALUE);
     }
 

@@ -11,7 +11,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
@@ -170,13 +172,22 @@ final class Cluster {
         if (cause instanceof InterruptException || cause instanceof InterruptedException) {
             return new InterruptedException();
         }
+        // The clients' constructors resolve the names, and report a failure as a wrong setting.
+        if (cause instanceof ConfigException
+                && String.valueOf(cause.getMessage()).contains("No resolvable bootstrap urls")) {
+            return new RetriableException(
+                    "the other cluster: no host name in bootstrap.servers can be resolved", cause);
+        }
         String message = "the other cluster: " + cause.getMessage();
         if (message.contains("with type TRANSACTION")) {
             message += "; set transactions=false if the cluster does not support transactions";
         }
-        // The task's own producer is also fenced when a transaction times out.
+        // The task's own producer is also fenced when a transaction times out, and its id expires
+        // after days without records.
         boolean retriable =
                 cause instanceof org.apache.kafka.common.errors.RetriableException
+                        || cause instanceof InvalidTxnStateException
+                        || cause instanceof InvalidPidMappingException
                         || cause instanceof ProducerFencedException
                         || cause instanceof TransactionAbortableException
                         || cause instanceof InvalidProducerEpochException;

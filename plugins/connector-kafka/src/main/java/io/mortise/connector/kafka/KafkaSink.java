@@ -25,6 +25,7 @@ final class KafkaSink implements SinkConnector {
     static final String PARTITION = "partition";
     static final String TRANSACTIONS = "transactions";
     static final String POSITIONS = "positions.topic";
+    static final String RATE = "bytes.per.second";
 
     private static final Set<String> DECIDED =
             Set.of(
@@ -69,6 +70,15 @@ final class KafkaSink implements SinkConnector {
                 Setting.text(POSITIONS, "The remote topic that stores the connector's positions.")
                         .orElse("mortise-positions")
                         .in("Advanced"));
+        settings.add(
+                Setting.integer(
+                                RATE,
+                                "The highest average rate of keys, values and headers, before"
+                                        + " compression; 0 for no limit.")
+                        .between(0, Integer.MAX_VALUE)
+                        .orElse("0")
+                        .in("Advanced"));
+        settings.add(Bridge.NAME);
         return settings;
     }
 
@@ -94,6 +104,11 @@ final class KafkaSink implements SinkConnector {
     @Override
     public boolean keepsPositions(Settings settings) {
         return settings.flag(TRANSACTIONS);
+    }
+
+    @Override
+    public boolean acceptsReusedOffsets(Settings settings) {
+        return true;
     }
 
     @Override

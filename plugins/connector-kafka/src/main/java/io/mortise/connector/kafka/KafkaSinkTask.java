@@ -4,19 +4,23 @@ package io.mortise.connector.kafka;
 
 import io.mortise.spi.connector.NullHeaders;
 import io.mortise.spi.connector.RejectedRecordException;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.record.Header;
+import io.mortise.spi.runtime.Clock;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Writes batches of records. If transactions are enabled, each batch is committed together with the
@@ -38,6 +43,10 @@ final class KafkaSinkTask implements SinkTask {
     private static final int OVERHEAD = 100;
 
     private static final Duration CLOSING = Duration.ofSeconds(2);
+    private static final String TRANSACTION_TIMEOUT = "transaction.timeout.ms";
+
+    /** Under a rate limit, a batch holds the bytes of this many seconds. */
+    private static final int BURST_SECONDS = 4;
 
     private final Settings settings;
     private final PositionsTopic positions;
@@ -46,6 +55,17 @@ final class KafkaSinkTask implements SinkTask {
     private final boolean tolerant;
     private final boolean samePartition;
     private final boolean transactional;
+    private final Bridge bridge;
+    private final Clock clock;
+    private final Duration transactionTimeout;
+    private final BatchLimit batchLimit;
+
+    /** This task's share of the rate limit, or 0 if there is none. */
+    private final long bytesPerSecond;
+
+    /** The time from which the rate limit allows the next batch. */
+    private long nextBatchNanos;
+
     private @Nullable KafkaProducer<byte[], byte[]> producer;
     private int maxRequestBytes;
 
@@ -66,6 +86,14 @@ final class KafkaSinkTask implements SinkTask {
         tolerant = settings.text("errors.tolerance").equals("all");
         transactional = settings.flag(KafkaSink.TRANSACTIONS);
         samePartition = settings.text(KafkaSink.PARTITION).equals("same");
+        bridge = new Bridge(settings);
+        clock = context.plugin().clock();
+        String timeout =
+                settings.below(KafkaSink.PRODUCER + ".").getOrDefault(TRANSACTION_TIMEOUT, "30000");
+        transactionTimeout = Duration.ofMillis(Long.parseLong(timeout.strip()));
+        batchLimit = new BatchLimit(transactionTimeout);
+        bytesPerSecond = Math.ceilDiv(settings.integer(KafkaSink.RATE), context.count());
+        nextBatchNanos = clock.nanoTime();
     }
 
     @Override
@@ -78,7 +106,7 @@ final class KafkaSinkTask implements SinkTask {
             config.putIfAbsent("compression.type", "lz4");
             maxRequestBytes =
                     Integer.parseInt(config.getOrDefault("max.request.size", 1_048_576).toString());
-            return transactional ? takeOver(config) : connect(config);
+            return transactional ? takeOver(config, partitions) : connect(config);
         } catch (Exception e) {
             throw Cluster.explain(e);
         }
@@ -91,27 +119,83 @@ final class KafkaSinkTask implements SinkTask {
     }
 
     /** Fences the previous task and returns the positions that it committed. */
-    private Map<SinkPartition, Long> takeOver(Map<String, Object> config) throws Exception {
-        Map<String, Object> reading = Cluster.config(settings, KafkaSink.PRODUCER);
-        positions.createIfAbsent(reading);
-        if (positions.read(reading).epoch() > epoch) {
+    private Map<SinkPartition, Long> takeOver(
+            Map<String, Object> config, List<SinkPartition> partitions) throws Exception {
+        config.put("transactional.id", transactionalId);
+        config.put(TRANSACTION_TIMEOUT, (int) transactionTimeout.toMillis());
+        try (var reader =
+                positions.open(Cluster.config(settings, KafkaSink.PRODUCER), partitions)) {
+            reader.readStable();
+            requireLatestTask();
+            var made =
+                    new KafkaProducer<>(
+                            config, new ByteArraySerializer(), new ByteArraySerializer());
+            producer = made;
+            made.initTransactions(); // ends any open transaction of an earlier task
+            reader.readRest();
+            requireLatestTask();
+            made.beginTransaction();
+            positions.claim(epoch, maxRequestBytes).forEach(made::send);
+            made.commitTransaction();
+            return positions.committed();
+        }
+    }
+
+    private void requireLatestTask() {
+        if (positions.epoch() > epoch) {
             throw new IllegalStateException("a later task of this connector has taken over");
         }
-        config.put("transactional.id", transactionalId);
-        config.putIfAbsent("transaction.timeout.ms", 30_000);
-        var made =
-                new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
-        producer = made;
-        made.initTransactions(); // ends any open transaction of an earlier task
-        Map<SinkPartition, Long> committed = positions.read(reading).positions();
-        made.beginTransaction();
-        made.send(positions.epoch(epoch));
-        made.commitTransaction();
-        return committed;
     }
 
     @Override
-    public void put(List<SinkRecord> records, Rejections rejections) throws Exception {
+    public long maxBatchBytes() {
+        return bytesPerSecond == 0
+                ? batchLimit.bytes()
+                : Math.min(batchLimit.bytes(), bytesPerSecond * BURST_SECONDS);
+    }
+
+    @Override
+    public void put(List<SinkRecord> batch, Rejections rejections) throws Exception {
+        List<SinkRecord> records =
+                batch.stream().filter(it -> !bridge.hasForwarded(it.headers())).toList();
+        long bytes = records.stream().mapToLong(this::size).sum();
+        awaitRate(bytes - (long) OVERHEAD * records.size());
+        long began = clock.nanoTime();
+        try {
+            deliverAll(records, rejections);
+        } catch (RetriableException e) {
+            batchLimit.failed();
+            boolean late = clock.nanoTime() - began >= transactionTimeout.toNanos();
+            throw transactional && late ? timedOut(records.size(), bytes, e) : e;
+        }
+        batchLimit.succeeded(bytes, clock.nanoTime() - began);
+    }
+
+    /** Waits until the rate limit allows a batch, and charges its bytes. */
+    private void awaitRate(long bytes) throws InterruptedException {
+        if (bytesPerSecond > 0) {
+            TimeUnit.NANOSECONDS.sleep(nextBatchNanos - clock.nanoTime());
+            nextBatchNanos = clock.nanoTime() + TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
+        }
+    }
+
+    /** Names the timeout, which the cluster reports as a newer producer with the same id. */
+    private RetriableException timedOut(int records, long bytes, RetriableException failure) {
+        String message =
+                "%d records with %d bytes were not committed within producer.%s, %d ms"
+                        .formatted(
+                                records, bytes, TRANSACTION_TIMEOUT, transactionTimeout.toMillis());
+        boolean fenced =
+                failure.getCause() instanceof ProducerFencedException
+                        || failure.getCause() instanceof InvalidProducerEpochException;
+        return new RetriableException(
+                message
+                        + "; "
+                        + (fenced ? "the line is slow or was interrupted" : failure.getMessage()),
+                failure);
+    }
+
+    private void deliverAll(List<SinkRecord> records, Rejections rejections) throws Exception {
         int start = 0;
         for (int i = 0; i < records.size(); i++) {
             int size = size(records.get(i));
@@ -154,11 +238,11 @@ final class KafkaSinkTask implements SinkTask {
         write(List.of(), List.of(rejected.source()));
     }
 
-    private static int size(SinkRecord record) {
+    private int size(SinkRecord record) {
         int size = OVERHEAD;
         size += record.key() == null ? 0 : record.key().length;
         size += record.value() == null ? 0 : record.value().length;
-        for (Header header : record.headers()) {
+        for (Header header : bridge.mark(record.headers())) {
             size += header.name().length() + header.value().length + 10;
         }
         return size;
@@ -178,20 +262,21 @@ final class KafkaSinkTask implements SinkTask {
             throw new IllegalStateException("the task is not started");
         }
         try {
-            begin(open);
-            Refusal refused = send(open, records);
-            if (refused != null) {
-                abort(open);
-                return refused;
-            }
             Map<SinkPartition, Long> next = new HashMap<>();
             for (SinkRecord record : passed) {
                 next.put(
                         new SinkPartition(record.topic(), record.partition()), record.offset() + 1);
             }
+            begin(open);
+            Refusal refused =
+                    send(open, records, transactional ? positions.entries(next) : List.of());
+            if (refused != null) {
+                abort(open);
+                return refused;
+            }
             if (transactional) {
-                next.forEach((partition, at) -> open.send(positions.position(partition, at)));
                 open.commitTransaction();
+                positions.onCommit(next);
             }
             return null;
         } catch (KafkaException | ExecutionException e) {
@@ -219,9 +304,14 @@ final class KafkaSinkTask implements SinkTask {
      * the neighbouring records and the transaction, so a refusal takes precedence over other
      * failures.
      *
+     * @param entries the records for the positions topic. Sending them before the wait saves round
+     *     trips; if one fails, so does the commit
      * @return the refusal, or null if all records were written
      */
-    private @Nullable Refusal send(KafkaProducer<byte[], byte[]> open, List<SinkRecord> records)
+    private @Nullable Refusal send(
+            KafkaProducer<byte[], byte[]> open,
+            List<SinkRecord> records,
+            List<ProducerRecord<byte[], byte[]>> entries)
             throws Exception {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         Exception failure = null;
@@ -232,6 +322,7 @@ final class KafkaSinkTask implements SinkTask {
                     break; // each further send could block for max.block.ms
                 }
             }
+            entries.forEach(open::send);
         } catch (KafkaException e) {
             failure = e;
         }
@@ -271,7 +362,7 @@ final class KafkaSinkTask implements SinkTask {
                         record.timestampMillis() < 0 ? null : record.timestampMillis(),
                         record.key(),
                         record.value());
-        for (Header header : record.headers()) {
+        for (Header header : bridge.mark(record.headers())) {
             outgoing.headers().add(header.name(), NullHeaders.valueOf(header));
         }
         return outgoing;
@@ -285,8 +376,9 @@ final class KafkaSinkTask implements SinkTask {
         }
         try {
             open.beginTransaction();
-            to.forEach((partition, offset) -> open.send(positions.position(partition, offset)));
+            positions.entries(to).forEach(open::send);
             open.commitTransaction();
+            positions.onCommit(to);
         } catch (KafkaException e) {
             throw Cluster.explain(e);
         }

@@ -28,6 +28,7 @@ final class KafkaSource implements SourceConnector {
     static final String TOPIC = "topic";
     static final String PARTITION = "partition";
     static final String BEGIN = "begin";
+    static final String MAX_AGE = "max.age.ms";
 
     private static final Set<String> DECIDED =
             Set.of(
@@ -76,6 +77,14 @@ final class KafkaSource implements SourceConnector {
                         .oneOf("earliest", "latest")
                         .orElse("earliest")
                         .in("Records"));
+        settings.add(
+                Setting.integer(
+                                MAX_AGE,
+                                "Skips records whose timestamp is older than this; 0 for no limit.")
+                        .between(0, Long.MAX_VALUE)
+                        .orElse("0")
+                        .in("Records"));
+        settings.add(Bridge.NAME);
         return settings;
     }
 

@@ -13,7 +13,10 @@ import io.mortise.spi.record.Header;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
@@ -29,6 +32,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -39,29 +43,58 @@ final class KafkaSourceTask implements SourceTask {
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final int TIMEOUT_MILLIS = 20_000;
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int NO_EPOCH = -1;
+
+    /** The feature level from which all nodes read a position with a leader epoch. */
+    private static final int EPOCH_LEVEL = 5;
 
     private final TaskContext context;
     private final Settings settings;
     private final Pattern pattern;
     private final boolean samePartition;
+    private final Bridge bridge;
+    private final long maxAgeMillis;
+    private final FetchLimit fetchLimit;
     private final Map<TopicPartition, Position> next = new HashMap<>();
 
-    /** The start positions of newly discovered partitions, not yet reported to the broker. */
+    /** The unreported positions that no record carries: of new partitions and skipped records. */
     private final List<SourcePosition> found = new ArrayList<>();
 
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
     private long looked;
 
     /**
-     * The next offset to read from a partition, stored as "OFFSET TOPIC-ID".
+     * The next offset to read from a partition, stored as "OFFSET TOPIC-ID LEADER-EPOCH".
      *
      * @param topicId distinguishes the topic from an earlier one with the same name; empty if
      *     unknown
+     * @param leaderEpoch that of the record before the offset, with which the consumer detects a
+     *     truncated log
      */
-    private record Position(long offset, String topicId) {
+    private record Position(long offset, String topicId, int leaderEpoch) {
         static Position parse(String text) {
-            String[] parts = text.split(" ", 2);
-            return new Position(Long.parseLong(parts[0]), parts.length == 1 ? "" : parts[1]);
+            String[] parts = text.split(" ", 3);
+            return new Position(
+                    Long.parseLong(parts[0]),
+                    parts.length < 2 ? "" : parts[1],
+                    parts.length < 3 ? NO_EPOCH : Integer.parseInt(parts[2]));
+        }
+
+        String text(boolean withEpoch) {
+            return withEpoch && leaderEpoch != NO_EPOCH
+                    ? offset + " " + topicId + " " + leaderEpoch
+                    : (offset + " " + topicId).strip();
+        }
+
+        Position movedTo(long nextOffset, Optional<Integer> epoch) {
+            return new Position(nextOffset, topicId, epoch.orElse(NO_EPOCH));
+        }
+
+        OffsetAndMetadata seekTarget() {
+            return new OffsetAndMetadata(
+                    offset,
+                    leaderEpoch == NO_EPOCH ? Optional.empty() : Optional.of(leaderEpoch),
+                    "");
         }
 
         boolean isOf(String id) {
@@ -74,6 +107,11 @@ final class KafkaSourceTask implements SourceTask {
         settings = context.settings();
         pattern = Pattern.compile(settings.text(KafkaSource.PATTERN));
         samePartition = settings.text(KafkaSource.PARTITION).equals("same");
+        bridge = new Bridge(settings);
+        maxAgeMillis = settings.integer(KafkaSource.MAX_AGE);
+        Object fetchBytes =
+                Cluster.config(settings, KafkaSource.CONSUMER).get(AnswerLimit.FETCH_BYTES);
+        fetchLimit = new FetchLimit(Long.parseLong(String.valueOf(fetchBytes).strip()));
     }
 
     @Override
@@ -81,6 +119,14 @@ final class KafkaSourceTask implements SourceTask {
         next.clear();
         found.clear();
         positions.forEach((name, offset) -> next.put(partition(name), Position.parse(offset)));
+        try {
+            connect(positions.isEmpty() && settings.text(KafkaSource.BEGIN).equals("latest"));
+        } catch (Exception e) {
+            throw Cluster.explain(e);
+        }
+    }
+
+    private void connect(boolean atTheirEnd) throws Exception {
         Map<String, Object> config = Cluster.config(settings, KafkaSource.CONSUMER);
         config.putIfAbsent("isolation.level", "read_committed");
         config.putIfAbsent("max.poll.records", 2_000);
@@ -88,15 +134,28 @@ final class KafkaSourceTask implements SourceTask {
         config.putIfAbsent("allow.auto.create.topics", false);
         config.put("enable.auto.commit", false);
         config.put("auto.offset.reset", "none");
-        try {
-            consumer =
-                    new KafkaConsumer<>(
-                            config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-            boolean first = positions.isEmpty();
-            discoverPartitions(first && settings.text(KafkaSource.BEGIN).equals("latest"));
-        } catch (Exception e) {
-            throw Cluster.explain(e);
-        }
+        config.put(AnswerLimit.FETCH_BYTES, fetchLimit.bytes());
+        consumer =
+                new KafkaConsumer<>(
+                        config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        discoverPartitions(atTheirEnd);
+        fetchLimit.begin(receivedBytes(), completedFetches());
+    }
+
+    private long receivedBytes() {
+        return metric("consumer-metrics", "incoming-byte-total");
+    }
+
+    private long completedFetches() {
+        return metric("consumer-fetch-manager-metrics", "fetch-total");
+    }
+
+    private long metric(String group, String name) {
+        return consumer.metrics().values().stream()
+                .filter(it -> it.metricName().group().equals(group))
+                .filter(it -> it.metricName().name().equals(name))
+                .mapToLong(it -> ((Number) it.metricValue()).longValue())
+                .sum();
     }
 
     private static TopicPartition partition(String name) {
@@ -125,7 +184,7 @@ final class KafkaSourceTask implements SourceTask {
             Position known = next.get(partition);
             String id = ids.get(partition.topic());
             if (known != null && known.isOf(id)) {
-                next.put(partition, new Position(known.offset(), id));
+                next.put(partition, new Position(known.offset(), id, known.leaderEpoch()));
             } else {
                 fresh.add(partition);
             }
@@ -137,8 +196,12 @@ final class KafkaSourceTask implements SourceTask {
         Map<TopicPartition, Long> begin =
                 atTheirEnd ? consumer.endOffsets(fresh) : consumer.beginningOffsets(fresh);
         begin.forEach(
-                (partition, at) -> found.add(move(partition, at, ids.get(partition.topic()))));
-        mine.forEach(it -> consumer.seek(it, next.get(it).offset()));
+                (partition, at) ->
+                        found.add(
+                                move(
+                                        partition,
+                                        new Position(at, ids.get(partition.topic()), NO_EPOCH))));
+        mine.forEach(it -> consumer.seek(it, next.get(it).seekTarget()));
     }
 
     /** Returns topic ids by name. Includes internal topics only if topics are listed explicitly. */
@@ -157,9 +220,10 @@ final class KafkaSourceTask implements SourceTask {
         return ids;
     }
 
-    private SourcePosition move(TopicPartition partition, long offset, String topicId) {
-        next.put(partition, new Position(offset, topicId));
-        return new SourcePosition(partition.toString(), (offset + " " + topicId).strip());
+    private SourcePosition move(TopicPartition partition, Position position) {
+        next.put(partition, position);
+        return new SourcePosition(
+                partition.toString(), position.text(context.featureLevel() >= EPOCH_LEVEL));
     }
 
     private boolean wanted(String topic) {
@@ -170,21 +234,33 @@ final class KafkaSourceTask implements SourceTask {
     @Override
     public List<SourceRecord> poll() throws Exception {
         try {
-            if (context.plugin().clock().nanoTime() - looked >= LOOK_NANOS) {
+            if (fetchLimit.isDue() && fetchLimit.adjust(receivedBytes(), completedFetches())) {
+                LOG.info(
+                        "Connector {}: fetching up to {} bytes at a time, to suit the line",
+                        context.connector(),
+                        fetchLimit.bytes());
+                stop();
+                connect(false);
+            } else if (context.plugin().clock().nanoTime() - looked >= LOOK_NANOS) {
                 discoverPartitions(false);
             }
             List<SourceRecord> records = new ArrayList<>();
             if (!found.isEmpty()) {
-                return records; // commit the start positions before any record
+                return records; // commit these positions before any later record
             }
             if (consumer.assignment().isEmpty()) {
                 TimeUnit.MILLISECONDS.sleep(WAIT.toMillis());
                 return records;
             }
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(WAIT)) {
-                records.add(incoming(record));
-            }
+            long began = context.plugin().clock().nanoTime();
+            ConsumerRecords<byte[], byte[]> polled = consumer.poll(WAIT);
+            fetchLimit.polled(context.plugin().clock().nanoTime() - began);
+            polled.partitions().forEach(it -> select(it, polled.records(it), records));
             return records;
+        } catch (LogTruncationException truncated) {
+            truncated.partitions().forEach(it -> rewind(it, truncated.divergentOffsets().get(it)));
+            looked -= LOOK_NANOS; // the topic may also have been created again
+            return List.of();
         } catch (OffsetOutOfRangeException deleted) {
             LOG.warn(
                     "Connector {}: unread records were deleted in the remote cluster "
@@ -200,6 +276,25 @@ final class KafkaSourceTask implements SourceTask {
         }
     }
 
+    /**
+     * Continues where the remote log differs from what was read, or at its start if that is
+     * unknown.
+     */
+    private void rewind(TopicPartition partition, @Nullable OffsetAndMetadata divergence) {
+        Position read = next.remove(partition);
+        LOG.warn(
+                "Connector {}: the remote partition {} has lost records below offset {}; resuming"
+                        + " from {}",
+                context.connector(),
+                partition,
+                read.offset(),
+                divergence == null ? "its start" : "offset " + divergence.offset());
+        if (divergence != null) {
+            found.add(move(partition, read.movedTo(divergence.offset(), divergence.leaderEpoch())));
+            consumer.seek(partition, divergence);
+        }
+    }
+
     @Override
     public List<SourcePosition> positions() {
         List<SourcePosition> all = List.copyOf(found);
@@ -207,10 +302,45 @@ final class KafkaSourceTask implements SourceTask {
         return all;
     }
 
-    private SourceRecord incoming(ConsumerRecord<byte[], byte[]> record) {
-        List<Header> headers = new ArrayList<>();
-        record.headers().forEach(it -> headers.add(NullHeaders.of(it.key(), it.value())));
-        var from = new TopicPartition(record.topic(), record.partition());
+    /** Adds the records of one partition that are neither too old nor this bridge's own. */
+    private void select(
+            TopicPartition from,
+            List<ConsumerRecord<byte[], byte[]>> polled,
+            List<SourceRecord> selected) {
+        long oldest = context.plugin().clock().wallMillis() - maxAgeMillis;
+        int expired = 0;
+        SourcePosition unreported = null;
+        for (ConsumerRecord<byte[], byte[]> record : polled) {
+            List<Header> headers = new ArrayList<>();
+            record.headers().forEach(it -> headers.add(NullHeaders.of(it.key(), it.value())));
+            unreported =
+                    move(from, next.get(from).movedTo(record.offset() + 1, record.leaderEpoch()));
+            if (bridge.hasForwarded(headers)) {
+                continue;
+            }
+            if (maxAgeMillis > 0 && record.timestamp() >= 0 && record.timestamp() < oldest) {
+                expired++;
+            } else {
+                selected.add(incoming(record, bridge.mark(headers), unreported));
+                unreported = null;
+            }
+        }
+        if (unreported != null) {
+            found.add(unreported);
+        }
+        if (expired > 0) {
+            LOG.warn(
+                    "Connector {}: skipped {} records of {} before offset {} that are older than"
+                            + " max.age.ms",
+                    context.connector(),
+                    expired,
+                    from,
+                    next.get(from).offset());
+        }
+    }
+
+    private SourceRecord incoming(
+            ConsumerRecord<byte[], byte[]> record, List<Header> headers, SourcePosition position) {
         return new SourceRecord(
                 settings.text(KafkaSource.TOPIC).replace("${topic}", record.topic()),
                 samePartition ? record.partition() : -1,
@@ -218,7 +348,7 @@ final class KafkaSourceTask implements SourceTask {
                 record.key(),
                 record.value(),
                 headers,
-                move(from, record.offset() + 1, next.get(from).topicId()));
+                position);
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
+import io.mortise.spi.testing.connector.SinkHarness;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -74,6 +78,47 @@ class KafkaBrokerTest {
                 assertThat(read(broker, "back.copy.orders", 4))
                         .containsExactlyInAnyOrder("1=tea", "2=null", "3=milk", "4=bread");
                 assertThat(read(other, "copy.orders", 4)).hasSize(4);
+            }
+        }
+    }
+
+    /**
+     * The lost record has a later leader epoch than the backup, and the log grows past it again.
+     */
+    @Test
+    void sourceResumesWhereARestoredClusterDiffers() throws Exception {
+        Path backup = far.resolve("backup");
+        try (var other = ConnectorBroker.start(far.resolve("lost"))) {
+            other.topic("commands", 1);
+            other.produce("commands", "a", "saved");
+            other.backup(backup);
+        }
+        try (var broker = ConnectorBroker.start(near, PLUGIN)) {
+            broker.topic("commands", 1);
+            try (var other = ConnectorBroker.start(far.resolve("lost"))) {
+                other.produce("commands", "b", "lost");
+                broker.connector(
+                        "in",
+                        PLUGIN,
+                        "",
+"""
+{"type": "source", "bootstrap.servers": "%s", "source.topics": "commands"}
+"""
+                                .formatted(other.bootstrap()));
+                assertThat(read(broker, "commands", 2)).containsExactly("a=saved", "b=lost");
+            }
+            try (var other = ConnectorBroker.restore(backup, far.resolve("restored"))) {
+                other.produce("commands", "c", "new");
+                other.produce("commands", "d", "new");
+                broker.request(
+                        "PATCH",
+                        "/connectors/in",
+"""
+{"settings": {"bootstrap.servers": "%s"}}
+"""
+                                .formatted(other.bootstrap()));
+                assertThat(read(broker, "commands", 4))
+                        .containsExactly("a=saved", "b=lost", "c=new", "d=new");
             }
         }
     }
@@ -147,6 +192,127 @@ class KafkaBrokerTest {
                 }
             }
             assertThat(read(other, "sites", 2)).containsExactly("k=first", "k=second");
+        }
+    }
+
+    @Test
+    void bridgeSkipsItsOwnAndOldRecords() throws Exception {
+        try (var other = ConnectorBroker.start(far);
+                var broker = ConnectorBroker.start(near, PLUGIN)) {
+            other.topic("both", 1);
+            broker.topic("both", 1);
+            try (var producer =
+                    new KafkaProducer<>(
+                            Map.<String, Object>of("bootstrap.servers", other.bootstrap()),
+                            new StringSerializer(),
+                            new StringSerializer())) {
+                long twoHoursAgo = System.currentTimeMillis() - 7_200_000;
+                producer.send(new ProducerRecord<>("both", 0, twoHoursAgo, "far", "old")).get();
+            }
+            String common =
+                    "{\"bootstrap.servers\": \"%s\", \"bridge.name\": \"b\", "
+                            .formatted(other.bootstrap());
+            broker.connector("out", PLUGIN, "both", common + "\"type\": \"sink\"}");
+            broker.connector(
+                    "in",
+                    PLUGIN,
+                    "",
+                    common
+                            + "\"type\": \"source\", \"source.topics\": \"both\", \"max.age.ms\":"
+                            + " 3600000}");
+            // An echo would arrive before the record that follows it.
+            broker.produce("both", "near", "1");
+            assertThat(read(other, "both", 2)).containsExactly("far=old", "near=1");
+            other.produce("both", "far", "2");
+            assertThat(read(broker, "both", 2)).containsExactly("near=1", "far=2");
+            broker.produce("both", "near", "3");
+            assertThat(read(other, "both", 4))
+                    .containsExactly("far=old", "near=1", "far=2", "near=3");
+        }
+    }
+
+    @Test
+    void rateLimitHoldsBackTheNextBatch() throws Exception {
+        try (var other = ConnectorBroker.start(far);
+                var broker = ConnectorBroker.start(near, PLUGIN)) {
+            other.topic("paced", 1);
+            broker.topic("paced", 1);
+            broker.produce("paced", "a", "x".repeat(5_000));
+            broker.produce("paced", "b", "x");
+            long began = System.nanoTime();
+            broker.connector(
+                    "out",
+                    PLUGIN,
+                    "paced",
+                    "{\"bootstrap.servers\": \"%s\", \"bytes.per.second\": 1250}"
+                            .formatted(other.bootstrap()));
+            assertThat(read(other, "paced", 2)).hasSize(2);
+            // A lower bound, which a busy machine cannot break.
+            assertThat(Duration.ofNanos(System.nanoTime() - began))
+                    .isGreaterThan(Duration.ofSeconds(4));
+        }
+    }
+
+    /** The second task would fail on the damaged record if it read the whole positions topic. */
+    @Test
+    void reconnectReadsOnlyTheEndOfThePositions() throws Exception {
+        try (var other = ConnectorBroker.start(far);
+                var harness =
+                        new SinkHarness(
+                                new KafkaSink(),
+                                "out",
+                                Map.of(
+                                        "bootstrap.servers",
+                                        other.bootstrap(),
+                                        "producer.retry.backoff.ms",
+                                        "1"),
+                                "t")) {
+            harness.append(0, 0, null, new byte[1]);
+            harness.append(1, 0, null, new byte[1]);
+            try (var run = harness.task()) {
+                run.start();
+                run.put(2);
+                other.produce("mortise-positions", "out/9/t", "not a number");
+                for (int offset = 1; offset < 80; offset++) {
+                    harness.append(0, offset, null, new byte[1]);
+                    run.put(1);
+                }
+            }
+            try (var run = harness.task()) {
+                assertThat(run.start())
+                        .isEqualTo(
+                                Map.of(
+                                        new SinkPartition("t", 0),
+                                        80L,
+                                        new SinkPartition("t", 1),
+                                        1L));
+            }
+        }
+    }
+
+    @Test
+    void positionsSurviveChangesOfTheTaskCount() throws Exception {
+        try (var other = ConnectorBroker.start(far);
+                var broker = ConnectorBroker.start(near, PLUGIN)) {
+            other.topic("t", 1);
+            broker.topic("t", 4);
+            broker.connector(
+                    "out",
+                    PLUGIN,
+                    "t",
+                    "{\"bootstrap.servers\": \"%s\"}".formatted(other.bootstrap()));
+            List<String> sent = new ArrayList<>();
+            for (int tasks : List.of(2, 1, 3, 2)) {
+                broker.request(
+                        "PATCH",
+                        "/connectors/out",
+                        "{\"settings\": {\"tasks.max\": %d}}".formatted(tasks));
+                for (int key = 0; key < 12; key++) {
+                    broker.produce("t", "k" + key, "v" + sent.size());
+                    sent.add("k" + key + "=v" + sent.size());
+                }
+                assertThat(read(other, "t", sent.size())).containsExactlyInAnyOrderElementsOf(sent);
+            }
         }
     }
 }

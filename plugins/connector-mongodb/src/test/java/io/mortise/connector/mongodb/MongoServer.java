@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /** A real mongod on loopback: a replica set of one, or standing alone. */
 final class MongoServer implements AutoCloseable {
@@ -75,11 +77,11 @@ final class MongoServer implements AutoCloseable {
                 () -> "mongod takes no writes");
     }
 
-    /** With little patience, for tests that have it away. */
+    /** The timeout keeps tests of outages short, but lets a new client connect under load. */
     String uri() {
         return "mongodb://127.0.0.1:"
                 + port
-                + "/?serverSelectionTimeoutMS=500"
+                + "/?serverSelectionTimeoutMS=2000"
                 + (replicated ? "&replicaSet=rs" : "");
     }
 
@@ -113,6 +115,32 @@ final class MongoServer implements AutoCloseable {
     void restart() throws IOException, InterruptedException {
         process = launch();
         awaitWrites();
+    }
+
+    /** Holds the next getMore command of any client until the action has run. */
+    Future<?> beforeNextGetMore(Runnable action) {
+        String point = "waitAfterPinningCursorBeforeGetMoreBatch";
+        MongoDatabase admin = client.getDatabase("admin");
+        long entered =
+                admin.runCommand(
+                                new Document("configureFailPoint", point)
+                                        .append("mode", "alwaysOn"))
+                        .get("count", Number.class)
+                        .longValue();
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        admin.runCommand(
+                                new Document("waitForFailPoint", point)
+                                        .append("timesEntered", entered + 1)
+                                        .append("maxTimeMS", 60_000));
+                        action.run();
+                    } finally {
+                        admin.runCommand(
+                                new Document("configureFailPoint", point).append("mode", "off"));
+                    }
+                },
+                Thread::startVirtualThread);
     }
 
     /** Writes until the oplog has lost what it had. */

@@ -83,6 +83,13 @@ class MongoSinkTest {
     }
 
     @Test
+    void theKeyReplacesTheValuesIdIfConflictsOnlyWarn() throws Exception {
+        var settings = Map.of("document.id.strategy", "key", "key.conflicts", "warn");
+        assertThat(carry(settings, "hall", "{\"_id\": \"pump-7\", \"n\": 1}")).isEmpty();
+        assertThat(server.documents(topic)).containsExactly("{\"_id\": \"hall\", \"n\": 1}");
+    }
+
+    @Test
     void aKeyThatContradictsTheValuesIdIsRejected() throws Exception {
         assertThat(
                         carry(

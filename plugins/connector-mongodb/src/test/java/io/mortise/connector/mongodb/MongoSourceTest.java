@@ -172,6 +172,54 @@ class MongoSourceTest {
         }
     }
 
+    /** The write is in another collection, or the pipeline excludes it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"_other", ""})
+    void anExcludedWriteAtTheStartOfACopyDoesNotBecomeThePosition(String suffix) throws Exception {
+        server.collection(name).insertOne(BsonDocument.parse("{_id: 1}"));
+        try (SourceHarness harness =
+                        harness(
+                                "startup.mode",
+                                "copy_existing",
+                                "pipeline",
+                                "[{$match: {'fullDocument.hidden': {$ne: true}}}]");
+                SourceRun run = harness.task()) {
+            var written =
+                    server.beforeNextGetMore(
+                            () ->
+                                    server.collection(name + suffix)
+                                            .insertOne(BsonDocument.parse("{hidden: true}")));
+            run.start();
+            written.get();
+            run.bring(records -> !records.isEmpty());
+            server.collection(name).insertOne(BsonDocument.parse("{_id: 2}"));
+            run.bring(records -> records.size() >= 2);
+            assertThat(harness.records())
+                    .extracting(it -> text(it.key()))
+                    .containsExactly("{\"_id\": 1}", "{\"_id\": 2}");
+        }
+    }
+
+    @Test
+    void aPositionOfAnotherStreamFailsWithTheRemedy() throws Exception {
+        List<SourceRecord> ofOther;
+        try (SourceHarness harness = harness("collection", name + "_other");
+                SourceRun run = harness.task()) {
+            begin(run);
+            server.collection(name + "_other").insertOne(new BsonDocument());
+            run.bring(records -> !records.isEmpty());
+            ofOther = harness.records();
+        }
+        server.collection(name).insertOne(new BsonDocument());
+        try (SourceHarness harness = harness();
+                SourceRun run = harness.task()) {
+            run.commit(ofOther);
+            assertThatThrownBy(() -> run.bring(records -> records.size() > 1))
+                    .hasMessageContainingAll(
+                            "does not contain the event", "startup.mode=copy_existing");
+        }
+    }
+
     @Test
     void eventsSayWhatChangedAndWhatWasBefore() throws Exception {
         server.database()

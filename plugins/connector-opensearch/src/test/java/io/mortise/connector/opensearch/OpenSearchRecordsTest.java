@@ -96,6 +96,39 @@ class OpenSearchRecordsTest {
     }
 
     @Test
+    void aRestoreStopsTheSinkUntilItsPositionsAreSet(@TempDir Path folder) throws Exception {
+        String plugin = "connector-opensearch";
+        Path backup = folder.resolve("backup");
+        try (var broker = ConnectorBroker.start(folder.resolve("old"), plugin)) {
+            broker.topic(topic, 1);
+            broker.connector(
+                    "out", plugin, topic, "{\"connection.url\": \"%s\"}".formatted(server.url()));
+            broker.awaitState("out", "RUNNING");
+            broker.backup(backup);
+            broker.produce(topic, "k", "{\"n\":1}");
+            awaitSources(topic, "{\"n\":1}");
+        }
+        try (var broker = ConnectorBroker.restore(backup, folder.resolve("new"), plugin)) {
+            broker.produce(topic, "k", "{\"n\":2}");
+            assertThat(broker.awaitState("out", "FAILED").toString())
+                    .contains("positions out --set " + topic + "-0=0");
+            assertThat(sources(topic)).containsExactly("{\"n\":1}");
+
+            broker.request("POST", "/connectors/out/pause", null);
+            broker.request(
+                    "PATCH",
+                    "/connectors/out/positions",
+                    "{\"positions\": {\"%s-0\": \"0\"}}".formatted(topic));
+            broker.request("POST", "/connectors/out/resume", null);
+            awaitSources(topic, "{\"n\":2}");
+        }
+        try (var broker = ConnectorBroker.start(folder.resolve("new"), plugin)) {
+            broker.produce(topic, "k", "{\"n\":3}");
+            awaitSources(topic, "{\"n\":2}", "{\"n\":3}");
+        }
+    }
+
+    @Test
     void anOpenTransactionHoldsBackOnlyDocumentsByKey(@TempDir Path data) throws Exception {
         try (var broker = ConnectorBroker.start(data, "connector-opensearch")) {
             broker.topic(topic, 1);

@@ -37,8 +37,12 @@ final class ProducerNames {
                 });
     }
 
-    /** Returns the producer name for a record. A new name is durable before it is returned. */
-    String of(SinkRecord record) {
+    /**
+     * Returns the producer name for a record. A new name is durable before it is returned.
+     *
+     * @param branch the record's branch of the log, which may repeat the offsets of an earlier one
+     */
+    String of(SinkRecord record, String branch) {
         String origin = record.origin().equals(record.topic()) ? "" : record.origin() + "-";
         String partition = origin + record.topic() + "-" + record.partition();
         First first = firsts.get(partition);
@@ -57,6 +61,7 @@ final class ProducerNames {
                 + "-"
                 + first.offset()
                 + "-"
-                + first.timestampMillis();
+                + first.timestampMillis()
+                + (branch.isEmpty() ? "" : "-" + branch);
     }
 }

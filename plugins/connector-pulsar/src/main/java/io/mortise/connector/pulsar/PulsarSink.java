@@ -19,6 +19,7 @@ import java.util.List;
 /** Sends records to topics of Pulsar. */
 final class PulsarSink implements SinkConnector {
     static final String TOPIC = "persistent://public/default/${topic}";
+    static final int MAX_BATCH_RECORDS = 100_000;
 
     @Override
     public String name() {
@@ -45,6 +46,20 @@ final class PulsarSink implements SinkConnector {
                                         + "(brokerDeduplicationEnabled or the namespace "
                                         + "policy). Otherwise a failure may duplicate records.")
                         .orElse("false"));
+        settings.add(
+                Setting.flag(
+                                "batch.by.key",
+                                "Whether records are grouped by key into batches. Set to false to"
+                                        + " keep the order of different keys, which is slower.")
+                        .orElse("true")
+                        .onlyIf("deduplication=false"));
+        settings.add(
+                Setting.integer(
+                                "batch.max.records",
+                                "The maximum number of records that are grouped and sent at once.")
+                        .between(1, MAX_BATCH_RECORDS)
+                        .orElse("20000")
+                        .in("Work"));
         settings.add(UnsupportedHeaders.SETTING);
         return settings;
     }
@@ -80,6 +95,13 @@ final class PulsarSink implements SinkConnector {
     @Override
     public boolean needsOffsetOrder(Settings settings) {
         return settings.flag("deduplication");
+    }
+
+    @Override
+    public RecordIdentity recordIdentity(Settings settings) {
+        return settings.flag("deduplication")
+                ? RecordIdentity.OFFSET_AND_BRANCH
+                : RecordIdentity.OTHER;
     }
 
     @Override

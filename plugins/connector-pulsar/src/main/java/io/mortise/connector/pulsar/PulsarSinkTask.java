@@ -28,6 +28,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +40,6 @@ import java.util.concurrent.TimeUnit;
  * name and sequence number identify a record, so Pulsar can drop duplicates.
  */
 final class PulsarSinkTask implements SinkTask {
-    private static final int PENDING = 10_000;
 
     private final TaskContext context;
     private final Settings settings;
@@ -61,14 +61,15 @@ final class PulsarSinkTask implements SinkTask {
 
     /**
      * A producer whose batches hold only one key each, because a Key_Shared subscription gives a
-     * whole batch to the consumer of its first key. Pulsar's key-based batching would do that too,
-     * but reorders the records of different keys.
+     * whole batch to the consumer of its first key.
      */
     private static final class Sender {
         private final Producer<byte[]> producer;
+
         private byte @Nullable [] batchKey;
 
         Sender(Producer<byte[]> producer) {
+
             this.producer = producer;
         }
 
@@ -106,10 +107,16 @@ final class PulsarSinkTask implements SinkTask {
         return settings.text("pulsar.topic").replace("${topic}", origin);
     }
 
-    private Sender producer(SinkRecord record) throws RetriableException, InterruptedException {
-        var route =
-                new Route(
-                        record.origin(), record.partition(), names == null ? "" : names.of(record));
+    private Route route(SinkRecord record) {
+        String name = "";
+        if (names != null) {
+            var partition = new SinkPartition(record.topic(), record.partition());
+            name = names.of(record, context.logBranch(partition, record.offset()));
+        }
+        return new Route(record.origin(), record.partition(), name);
+    }
+
+    private Sender producer(Route route) throws RetriableException, InterruptedException {
         Sender known = producers.get(route);
         if (known != null) {
             return known;
@@ -122,7 +129,7 @@ final class PulsarSinkTask implements SinkTask {
                         .newProducer(Schema.BYTES)
                         .topic(topic)
                         .messageRouter(new StableRouter(route.partition()))
-                        .maxPendingMessages(PENDING)
+                        .maxPendingMessages(PulsarSink.MAX_BATCH_RECORDS)
                         .blockIfQueueFull(true)
                         .sendTimeout(0, TimeUnit.SECONDS);
         if (names != null) {
@@ -145,41 +152,60 @@ final class PulsarSinkTask implements SinkTask {
     }
 
     private void deliver(List<SinkRecord> records, Rejections rejections) throws Exception {
-        List<Sent> sent = new ArrayList<>(records.size());
+        List<Outgoing> pending = new ArrayList<>(records.size());
         for (SinkRecord record : records) {
             Map<String, String> properties;
             try {
                 properties = properties(record);
             } catch (IllegalArgumentException e) {
-                await(sent, rejections);
+                drain(pending, rejections);
                 reject(record, String.valueOf(e.getMessage()), rejections);
                 continue;
             }
             // A message that may be too large is sent alone: if it were retried after a later one,
             // Pulsar would drop it as a duplicate.
             boolean alone = size(record) > largestTakenBytes;
-            if (alone) {
-                await(sent, rejections);
+            Route route = route(record);
+            // A new producer must not overtake the partition's previous one.
+            if (alone || !producers.containsKey(route)) {
+                drain(pending, rejections);
             }
-            sent.add(new Sent(record, send(record, properties)));
+            pending.add(new Outgoing(record, properties, producer(route)));
             if (alone) {
-                await(sent, rejections);
+                drain(pending, rejections);
             }
         }
-        await(sent, rejections);
+        drain(pending, rejections);
     }
 
-    private void await(List<Sent> sent, Rejections rejections) throws Exception {
-        for (Sent each : sent) {
+    /** Sends the pending records, and handles the responses in the order of the log. */
+    private void drain(List<Outgoing> pending, Rejections rejections) throws Exception {
+        for (Outgoing each :
+                names == null && settings.flag("batch.by.key") ? groupedByKey(pending) : pending) {
+            each.answer = send(each.sender, each.record, each.properties);
+        }
+        for (Outgoing each : pending) {
             String why = each.refused();
             if (why == null) {
-                largestTakenBytes = Math.max(largestTakenBytes, size(each.record()));
+                largestTakenBytes = Math.max(largestTakenBytes, size(each.record));
                 completed++;
             } else {
-                reject(each.record(), why, rejections);
+                reject(each.record, why, rejections);
             }
         }
-        sent.clear();
+        pending.clear();
+    }
+
+    /** Makes the records of each key consecutive, and keeps their order. */
+    private static List<Outgoing> groupedByKey(List<Outgoing> records) {
+        Map<@Nullable ByteBuffer, List<Outgoing>> groups = new LinkedHashMap<>();
+        for (Outgoing each : records) {
+            byte[] key = each.record.key();
+            groups.computeIfAbsent(
+                            key == null ? null : ByteBuffer.wrap(key), _ -> new ArrayList<>())
+                    .add(each);
+        }
+        return groups.values().stream().flatMap(List::stream).toList();
     }
 
     private void reject(SinkRecord record, String why, Rejections rejections)
@@ -200,10 +226,9 @@ final class PulsarSinkTask implements SinkTask {
         return size + (record.value() == null ? 0 : record.value().length);
     }
 
-    private CompletableFuture<MessageId> send(SinkRecord record, Map<String, String> properties)
-            throws RetriableException, InterruptedException {
-        TypedMessageBuilder<byte[]> message =
-                producer(record).newMessage(record.key()).value(record.value());
+    private CompletableFuture<MessageId> send(
+            Sender sender, SinkRecord record, Map<String, String> properties) {
+        TypedMessageBuilder<byte[]> message = sender.newMessage(record.key()).value(record.value());
         if (names != null) {
             message.sequenceId(record.offset());
         }
@@ -243,14 +268,25 @@ final class PulsarSinkTask implements SinkTask {
         }
     }
 
-    /** A record in flight. */
-    private record Sent(SinkRecord record, CompletableFuture<MessageId> answer) {
+    /** A record that is about to be sent, or in flight. */
+    private static final class Outgoing {
+        private final SinkRecord record;
+        private final Map<String, String> properties;
+        private final Sender sender;
+        private @Nullable CompletableFuture<MessageId> answer;
+
+        Outgoing(SinkRecord record, Map<String, String> properties, Sender sender) {
+            this.record = record;
+            this.properties = properties;
+            this.sender = sender;
+        }
+
         /**
          * Waits for the response. Returns the reason for a permanent rejection, or null on success.
          */
         @Nullable String refused() throws RetriableException, InterruptedException {
             try {
-                Connection.answer("cannot send", answer);
+                Connection.answer("cannot send", Objects.requireNonNull(answer));
                 return null;
             } catch (RetriableException e) {
                 if (e.getCause() instanceof InvalidMessageException unfit) {

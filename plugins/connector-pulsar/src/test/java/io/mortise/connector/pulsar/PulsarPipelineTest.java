@@ -5,6 +5,7 @@ package io.mortise.connector.pulsar;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.SharedServer;
@@ -12,6 +13,7 @@ import io.mortise.connector.testing.SharedServer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.Reader;
@@ -25,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,7 +104,7 @@ class PulsarPipelineTest {
             assertThat(missing.await(60, TimeUnit.SECONDS)).isTrue();
             assertThat(consumersByKey.values()).allSatisfy(it -> assertThat(it).hasSize(1));
             assertThat(Set.copyOf(consumersByKey.values())).hasSizeGreaterThan(1);
-            assertThat(values("keys", count)).isEqualTo(sent);
+            assertThat(byKey(values("keys", count))).isEqualTo(byKey(sent));
         }
     }
 
@@ -235,6 +238,74 @@ class PulsarPipelineTest {
                 site.topic("sites", 1);
                 site.connector("in", "connector-pulsar", "sites", settings);
                 assertThat(site.read("sites", 3)).hasSize(3);
+            }
+        }
+    }
+
+    private static Map<String, List<String>> byKey(List<String> messages) {
+        return messages.stream().collect(groupingBy(it -> it.substring(0, it.indexOf('='))));
+    }
+
+    @Test
+    void alternatingKeysAreBatchedUnlessTheirOrderIsWanted() throws Exception {
+        int count = 300;
+        try (ConnectorBroker broker = ConnectorBroker.start(data, "connector-pulsar");
+                PulsarClient client = PulsarClient.builder().serviceUrl(pulsar.url()).build();
+                var consumer =
+                        client.newConsumer().topic("mixed").subscriptionName("s").subscribe()) {
+            broker.topic("mixed", 1);
+            List<String> sent = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                broker.produce("mixed", "device-" + i % 5, Integer.toString(i));
+                sent.add("device-" + i % 5 + "=" + i);
+            }
+            broker.connector(
+                    "out",
+                    "connector-pulsar",
+                    "mixed",
+                    "{\"service.url\": \"%s\"}".formatted(pulsar.url()));
+            Set<Long> entries = new HashSet<>();
+            for (int i = 0; i < count; i++) {
+                var message = consumer.receive(60, TimeUnit.SECONDS);
+                entries.add(((MessageIdAdv) message.getMessageId()).getEntryId());
+            }
+            assertThat(entries).hasSizeLessThan(count);
+
+            broker.connector(
+                    "ordered",
+                    "connector-pulsar",
+                    "mixed",
+"""
+{"service.url": "%s", "pulsar.topic": "ordered", "batch.by.key": false}
+"""
+                            .formatted(pulsar.url()));
+            assertThat(values("ordered", count)).isEqualTo(sent);
+        }
+    }
+
+    @Test
+    void recordsAtReusedOffsetsAreNotDroppedAsDuplicates(@TempDir Path other) throws Exception {
+        Path backup = other.resolve("backup");
+        try (ConnectorBroker broker = ConnectorBroker.start(data, "connector-pulsar")) {
+            broker.topic("reused", 1);
+            broker.connector(
+                    "out",
+                    "connector-pulsar",
+                    "reused",
+                    "{\"service.url\": \"%s\", \"deduplication\": true}".formatted(pulsar.url()));
+            broker.produce("reused", "k", "kept");
+            assertThat(values("reused", 1)).hasSize(1);
+            broker.backup(backup);
+            broker.produce("reused", "k", "lost");
+            assertThat(values("reused", 2)).hasSize(2);
+        }
+        List<String> expected = new ArrayList<>(List.of("k=kept", "k=lost"));
+        for (String restore : List.of("first", "second")) {
+            try (var broker =
+                    ConnectorBroker.restore(backup, other.resolve(restore), "connector-pulsar")) {
+                broker.produce("reused", "k", restore);
+                expected.add("k=" + restore);
+                assertThat(values("reused", expected.size())).isEqualTo(expected);
             }
         }
     }

@@ -7,6 +7,10 @@ import static org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName.BINARY;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.lake.PageCompressor;
+import io.mortise.lake.ParquetColumn;
+import io.mortise.lake.ParquetFile;
+import io.mortise.lake.RecordValues;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;

@@ -4,6 +4,10 @@ package io.mortise.connector.s3;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.lake.PageCompressor;
+import io.mortise.lake.ParquetColumn;
+import io.mortise.lake.ParquetFile;
+import io.mortise.lake.RecordValues;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.Settings;
@@ -25,6 +29,8 @@ import java.util.List;
  * record's metadata columns.
  */
 final class ParquetFormat implements ObjectFormat {
+    static final String COLUMNS = "parquet.columns";
+
     /** The record metadata columns, which every object has. */
     static final MessageType RECORD =
             MessageTypeParser.parseMessageType(
@@ -52,13 +58,18 @@ final class ParquetFormat implements ObjectFormat {
     private final FieldTypes.Reader types = new FieldTypes.Reader();
 
     ParquetFormat(Settings settings) {
-        columns = ParquetColumn.parse(settings.text(ParquetColumn.SETTING));
+        columns = parseColumns(settings.text(COLUMNS));
         compressor = new PageCompressor(settings.text("object.compression"));
         List<Type> fields = new ArrayList<>();
         columns.forEach(it -> fields.add(it.type()));
 
         fields.addAll(RECORD.getFields());
         schema = new MessageType(RECORD.getName(), fields);
+    }
+
+    static List<ParquetColumn> parseColumns(String setting) {
+        return ParquetColumn.parse(
+                setting, RECORD.getFields().stream().map(Type::getName).toList());
     }
 
     @Override

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 
+import io.mortise.lake.RecordValues;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.mapping.StrictUtf8;
 import io.mortise.mapping.VerbatimJson;

@@ -7,10 +7,10 @@ import io.mortise.spi.connector.ConnectorProvider;
 
 import java.util.List;
 
-/** Provides the S3 sink. */
+/** Provides the S3 sink and the processor {@code offload}. */
 public final class S3Connectors implements ConnectorProvider {
     @Override
     public List<Connector> connectors() {
-        return List.of(new S3Sink());
+        return List.of(new S3Sink(), new OffloadProcessor());
     }
 }

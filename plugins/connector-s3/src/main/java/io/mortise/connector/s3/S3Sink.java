@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.s3;
 
+import io.mortise.lake.Clients;
+import io.mortise.lake.ConnectionSettings;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
@@ -9,7 +11,6 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.connector.SinkTask;
 import io.mortise.spi.connector.TaskContext;
-import io.mortise.spi.connector.TrustedCertificates;
 
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -21,7 +22,6 @@ import java.util.List;
  * deterministic, which makes repeated writes idempotent.
  */
 final class S3Sink implements SinkConnector {
-    private static final String CONNECTION = "Connection";
     private static final String OBJECTS = "Objects";
 
     @Override
@@ -36,40 +36,7 @@ final class S3Sink implements SinkConnector {
 
     @Override
     public List<Setting> settings() {
-        return List.of(
-                Setting.text("bucket", "An existing bucket.").need().in(CONNECTION),
-                Setting.text(
-                                "endpoint",
-                                "http://HOST:PORT of an S3-compatible store such as MinIO.")
-                        .in(CONNECTION),
-                Setting.text("region", "The region of the bucket.")
-                        .orElse("us-east-1")
-                        .in(CONNECTION),
-                Setting.text("access.key.id", "The access key ID.").need().in(CONNECTION),
-                Setting.text("secret.access.key", "The secret access key.")
-                        .need()
-                        .hidden()
-                        .in(CONNECTION),
-                Setting.text("session.token", "The token of temporary credentials.")
-                        .hidden()
-                        .in(CONNECTION),
-                Setting.text(
-                                "addressing",
-                                "Whether the bucket name is sent in the path or the"
-                                        + " host name; auto uses the path if an endpoint is"
-                                        + " set.")
-                        .oneOf("auto", "path", "host")
-                        .orElse("auto")
-                        .in(CONNECTION),
-                TrustedCertificates.SETTING,
-                Setting.integer(Clients.TIMEOUT, "The time limit of a request, without its upload.")
-                        .between(1, 3_600_000)
-                        .orElse("30000")
-                        .in(CONNECTION),
-                Setting.integer(Clients.MIN_RATE, "An upload that is slower than this is retried.")
-                        .between(1, 1 << 30)
-                        .orElse("8192")
-                        .in(CONNECTION),
+        return ConnectionSettings.and(
                 Setting.text(
                                 "object.name",
                                 "The name pattern: ${topic}, ${partition} and"
@@ -91,7 +58,7 @@ final class S3Sink implements SinkConnector {
                         .onlyIf("object.format=csv")
                         .in(OBJECTS),
                 Setting.list(
-                                ParquetColumn.SETTING,
+                                ParquetFormat.COLUMNS,
                                 "The fields of the value as NAME:TYPE; default: the"
                                         + " value as bytes.")
                         .onlyIf("object.format=parquet")
@@ -127,10 +94,7 @@ final class S3Sink implements SinkConnector {
         if (!name.isEmpty()) {
             faults.add(new SettingFault("object.name", name));
         }
-        String endpoint = Clients.fault(settings.text("endpoint"));
-        if (!endpoint.isEmpty()) {
-            faults.add(new SettingFault("endpoint", endpoint));
-        }
+        faults.addAll(ConnectionSettings.faults(settings));
         boolean csv = settings.text("object.format").equals("csv");
         if (csv && settings.list("csv.columns").isEmpty()) {
             faults.add(
@@ -138,18 +102,15 @@ final class S3Sink implements SinkConnector {
         }
         if (settings.text("object.format").equals("parquet")) {
             try {
-                ParquetColumn.parse(settings.text(ParquetColumn.SETTING));
+                ParquetFormat.parseColumns(settings.text(ParquetFormat.COLUMNS));
             } catch (IllegalArgumentException e) {
-                faults.add(new SettingFault(ParquetColumn.SETTING, String.valueOf(e.getMessage())));
+                faults.add(new SettingFault(ParquetFormat.COLUMNS, String.valueOf(e.getMessage())));
             }
         } else if (List.of("snappy", "zstd").contains(settings.text("object.compression"))) {
             faults.add(
                     new SettingFault(
                             "object.compression", "must be none or gzip, except for parquet"));
         }
-        faults.addAll(
-                TrustedCertificates.faults(
-                        settings, !settings.text("endpoint").startsWith("http:")));
         return faults;
     }
 
@@ -166,6 +127,11 @@ final class S3Sink implements SinkConnector {
     }
 
     @Override
+    public RecordIdentity recordIdentity(Settings settings) {
+        return RecordIdentity.OFFSET_AND_BRANCH;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new S3SinkTask(context);
     }
@@ -175,7 +141,7 @@ final class S3Sink implements SinkConnector {
         String format = settings.text("object.format");
         boolean takesAnyValue =
                 format.equals("envelope")
-                        || (format.equals("parquet") && !settings.has(ParquetColumn.SETTING));
+                        || (format.equals("parquet") && !settings.has(ParquetFormat.COLUMNS));
         return takesAnyValue ? RetainedClear.DELIVER : RetainedClear.SKIP;
     }
 }

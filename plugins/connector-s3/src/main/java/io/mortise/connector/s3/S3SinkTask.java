@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.s3;
 
+import io.mortise.lake.Clients;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -40,6 +41,7 @@ final class S3SinkTask implements SinkTask {
     private static final String NEXT_OFFSET = "mortise-next-offset";
     private static final String CONNECTOR = "mortise-connector";
     private static final String FIRST_TIMESTAMP = "mortise-first-timestamp";
+    private static final String BRANCH = "mortise-branch";
     private static final int PRECONDITION_FAILED = 412;
 
     /** The limit for all buffered objects together. Above it, the largest is written early. */
@@ -235,7 +237,7 @@ final class S3SinkTask implements SinkTask {
     private void write(SinkPartition partition, ObjectBody object)
             throws IOException, RetriableException {
         if (object.records() > 0) {
-            long behind = store(object);
+            long behind = store(partition, object);
             if (behind > object.nextOffset()) {
                 writtenAhead.put(partition, behind);
                 behind = object.firstOffset();
@@ -256,7 +258,8 @@ final class S3SinkTask implements SinkTask {
     }
 
     /** Uploads an object unless it exists, and returns the next offset of the stored object. */
-    private long store(ObjectBody object) throws IOException, RetriableException {
+    private long store(SinkPartition partition, ObjectBody object)
+            throws IOException, RetriableException {
         S3Client to = Objects.requireNonNull(client, "put before start");
         String bucket = settings.text("bucket");
         byte[] body = object.finish();
@@ -269,14 +272,7 @@ final class S3SinkTask implements SinkTask {
                         .overrideConfiguration(it -> it.apiCallTimeout(timeout))
                         .contentType(format.contentType())
                         .contentEncoding(format.contentEncoding())
-                        .metadata(
-                                Map.of(
-                                        NEXT_OFFSET,
-                                        Long.toString(object.nextOffset()),
-                                        FIRST_TIMESTAMP,
-                                        Long.toString(object.firstMillis()),
-                                        CONNECTOR,
-                                        context.qualifiedName()))
+                        .metadata(metadata(partition, object))
                         .build();
         try {
             to.putObject(request, RequestBody.fromBytes(body));
@@ -284,13 +280,26 @@ final class S3SinkTask implements SinkTask {
         } catch (SdkException failure) {
             if (failure instanceof S3Exception answer
                     && answer.statusCode() == PRECONDITION_FAILED) {
-                return endOf(to, bucket, object);
+                return endOf(to, bucket, partition, object);
             }
             throw Clients.translated("cannot write " + object.name(), failure);
         }
     }
 
-    private long endOf(S3Client from, String bucket, ObjectBody object) throws RetriableException {
+    private Map<String, String> metadata(SinkPartition partition, ObjectBody object) {
+        Map<String, String> metadata = new HashMap<>();
+        metadata.put(NEXT_OFFSET, Long.toString(object.nextOffset()));
+        metadata.put(FIRST_TIMESTAMP, Long.toString(object.firstMillis()));
+        metadata.put(CONNECTOR, context.qualifiedName());
+        String branch = context.logBranch(partition, object.nextOffset() - 1);
+        if (!branch.isEmpty()) {
+            metadata.put(BRANCH, branch);
+        }
+        return metadata;
+    }
+
+    private long endOf(S3Client from, String bucket, SinkPartition partition, ObjectBody object)
+            throws RetriableException {
         String name = object.name();
         try {
             Map<String, String> found =
@@ -316,7 +325,18 @@ final class S3SinkTask implements SinkTask {
                                 + " holds other records, for example because the topic"
                                 + " was recreated: give object.name another prefix");
             }
-            return Long.parseLong(next);
+            long nextOffset = Long.parseLong(next);
+            if (!context.logBranch(partition, nextOffset - 1)
+                    .equals(found.getOrDefault(BRANCH, ""))) {
+                throw new RefusedException(
+                        Reason.RESOURCE_EXISTS,
+                        "object "
+                                + name
+                                + " holds records that the log has lost, for example by a restore"
+                                + " or a power cut, and new records reuse their offsets: give"
+                                + " object.name another prefix");
+            }
+            return nextOffset;
         } catch (SdkException failure) {
             throw Clients.translated("cannot read the metadata of " + name, failure);
         }

@@ -11,11 +11,11 @@ import java.util.Properties;
 import java.util.StringJoiner;
 
 /** A reader of Parquet that shares no code with the writer. */
-final class DuckDb {
+public final class DuckDb {
     private DuckDb() {}
 
     /** The rows of a query in which $file is the object, with | between their cells. */
-    static List<String> query(Path folder, byte[] object, String sql) throws Exception {
+    public static List<String> query(Path folder, byte[] object, String sql) throws Exception {
         Path file = Files.write(Files.createTempFile(folder, "object", ".parquet"), object);
         var offline = new Properties();
         offline.setProperty("autoinstall_known_extensions", "false");

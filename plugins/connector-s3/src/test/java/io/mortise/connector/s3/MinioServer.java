@@ -4,9 +4,9 @@ package io.mortise.connector.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.MinioProcess;
 import io.mortise.connector.testing.ServerProcess;
-import io.mortise.connector.testing.TestTools;
+import io.mortise.lake.Clients;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.testing.FreePorts;
 
@@ -15,10 +15,6 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +26,7 @@ import java.util.zip.GZIPInputStream;
 /** A real MinIO on loopback with a bucket. */
 public final class MinioServer implements AutoCloseable {
     static final String BUCKET = "records";
-    private static final String KEY = "mortise-test";
+    private static final String KEY = MinioProcess.KEY;
 
     private final Path data;
     private final int port;
@@ -40,48 +36,9 @@ public final class MinioServer implements AutoCloseable {
     public MinioServer() throws IOException, InterruptedException {
         data = Files.createTempDirectory("mortise-minio");
         port = FreePorts.next();
-        process = started();
+        process = MinioProcess.start(data, port);
         client = Clients.open(new Settings(settings()), Duration.ofSeconds(30), Integer.MAX_VALUE);
         client.createBucket(it -> it.bucket(BUCKET));
-    }
-
-    /** Its port is open before it serves, and a request that comes too early may hang. */
-    private ServerProcess started() throws IOException, InterruptedException {
-        ServerProcess launched = launch();
-        var health =
-                HttpRequest.newBuilder(
-                                URI.create("http://127.0.0.1:" + port + "/minio/health/cluster"))
-                        .timeout(Duration.ofSeconds(5))
-                        .build();
-        try (var http = HttpClient.newHttpClient()) {
-            ConnectorBroker.await(
-                    () ->
-                            http.send(health, HttpResponse.BodyHandlers.discarding()).statusCode()
-                                    == 200,
-                    () -> "MinIO does not get ready");
-        } catch (AssertionError late) {
-            launched.kill();
-            throw late;
-        }
-        return launched;
-    }
-
-    private ServerProcess launch() throws IOException, InterruptedException {
-        return ServerProcess.start(
-                data,
-                port,
-                List.of(
-                        "env",
-                        "MINIO_ROOT_USER=" + KEY,
-                        "MINIO_ROOT_PASSWORD=" + KEY,
-                        "MINIO_BROWSER=off",
-                        "MINIO_UPDATE=off",
-                        TestTools.program("minio", "minio-server").toString(),
-                        "server",
-                        "--quiet",
-                        "--address",
-                        "127.0.0.1:" + port,
-                        data.resolve("objects").toString()));
     }
 
     /** What a user writes to reach it. */
@@ -134,12 +91,12 @@ public final class MinioServer implements AutoCloseable {
                 .toList();
     }
 
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         process.kill();
     }
 
-    void startAgain() throws IOException, InterruptedException {
-        process = started();
+    public void startAgain() throws IOException, InterruptedException {
+        process = MinioProcess.start(data, port);
     }
 
     @Override

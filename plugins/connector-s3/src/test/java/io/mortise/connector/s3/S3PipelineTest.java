@@ -10,6 +10,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.Relay;
 import io.mortise.connector.testing.TlsCheck;
+import io.mortise.lake.Clients;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Settings;
@@ -73,6 +74,44 @@ class S3PipelineTest {
         assertThat(lines("orders/"))
                 .isEqualTo(
                         "{\"id\":1,\"price\":12.500}\n{\"id\":2,\"text\":\"a\\nb\"}\n{\"id\":3}\n");
+    }
+
+    @Test
+    void anObjectWithLostRecordsStopsTheSink(@TempDir Path other) throws Exception {
+        Path backup = other.resolve("backup");
+        try (ConnectorBroker broker = ConnectorBroker.start(data, "connector-s3")) {
+            broker.topic("reused", 1);
+            broker.connector(
+                    "out", "connector-s3", "reused", settings(Map.of("object.max.records", "2")));
+            broker.awaitState("out", "RUNNING");
+            broker.produce("reused", null, "1");
+            broker.backup(backup);
+            broker.produce("reused", null, "2");
+            ConnectorBroker.await(() -> !lines("reused/").isEmpty(), () -> "no object");
+        }
+        try (var broker = ConnectorBroker.restore(backup, other.resolve("data"), "connector-s3")) {
+            broker.produce("reused", null, "3");
+            assertThat(broker.awaitState("out", "FAILED").toString())
+                    .contains("the log has lost", "give object.name another prefix");
+
+            // The second connector finds the object of the first, which has the same branch.
+            String moved =
+                    settings(
+                            Map.of(
+                                    "object.max.records",
+                                    "2",
+                                    "object.name",
+                                    "moved/" + ObjectName.DEFAULT));
+            for (int i = 0; i < 2; i++) {
+                broker.request("DELETE", "/connectors/out", null);
+                broker.connector("out", "connector-s3", "reused", moved);
+                ConnectorBroker.await(
+                        () -> broker.status("out").path("written").asInt() == 2,
+                        () -> "not written");
+            }
+        }
+        assertThat(lines("reused/")).isEqualTo("1\n2\n");
+        assertThat(lines("moved/")).isEqualTo("1\n3\n");
     }
 
     @Test

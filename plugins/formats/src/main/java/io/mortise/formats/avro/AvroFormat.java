@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.formats.avro;
 
+import io.mortise.formats.registry.RegisteredSchema;
+import io.mortise.formats.registry.RegistryConverter;
 import io.mortise.formats.wire.FormatJson;
 import io.mortise.formats.wire.RegistryPrefix;
 import io.mortise.spi.connector.RecordFormat;
@@ -15,7 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Avro's binary encoding of one schema. */
+/** Avro's binary encoding. */
 public final class AvroFormat implements RecordFormat {
     @Override
     public String name() {
@@ -29,23 +31,18 @@ public final class AvroFormat implements RecordFormat {
 
     @Override
     public List<Setting> settings() {
-        return List.of(
+        return RegistryConverter.settingsAfter(
                 Setting.text(
-                                "schema",
-                                "the schema as JSON; ${file:order.avsc} reads it from a file")
-                        .need(),
+                        "schema", "the schema as JSON; ${file:order.avsc} reads it from a file"),
                 RegistryPrefix.setting());
     }
 
     @Override
     public Converter converter(Settings settings) {
-        Schema schema;
-        try {
-            schema = new Schema.Parser().parse(settings.text("schema"));
-        } catch (AvroRuntimeException e) {
-            throw new IllegalArgumentException(
-                    "schema is not a valid Avro schema: " + e.getMessage(), e);
+        if (RegistryConverter.isSelected(settings, "schema")) {
+            return new RegistryConverter(settings, "AVRO", AvroFormat::decoder);
         }
+        Schema schema = parse(new Schema.Parser(), settings.text("schema"));
         RegistryPrefix prefix = RegistryPrefix.of(settings);
         var encoder = new AvroEncoder();
         return new Converter() {
@@ -71,5 +68,31 @@ public final class AvroFormat implements RecordFormat {
                 return out.toByteArray();
             }
         };
+    }
+
+    private static RegistryConverter.Decoder decoder(RegisteredSchema registered) {
+        // Registries accept invalid defaults, which play no part in decoding.
+        var parser = new Schema.Parser().setValidateDefaults(false);
+        registered.references().values().stream().distinct().forEach(it -> parse(parser, it));
+        Schema schema = parse(parser, registered.text());
+        if (schema.getType() == Schema.Type.BYTES) {
+            // Confluent's serializers write such a value without its length.
+            return value ->
+                    FormatJson.write(
+                            FormatJson.NODES.binaryNode(
+                                    value.array(),
+                                    value.arrayOffset() + value.position(),
+                                    value.remaining()));
+        }
+        return value -> FormatJson.write(new AvroDecoder(value).all(schema));
+    }
+
+    private static Schema parse(Schema.Parser parser, String text) {
+        try {
+            return parser.parse(text);
+        } catch (AvroRuntimeException e) {
+            throw new IllegalArgumentException(
+                    "schema is not a valid Avro schema: " + e.getMessage(), e);
+        }
     }
 }

@@ -2,12 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.formats.protobuf;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The message indexes that Confluent's clients write after the schema ID to identify a message type
@@ -48,6 +52,23 @@ final class MessageIndexes {
                 throw new IllegalArgumentException(
                         "the value has a message type other than " + type.getFullName());
             }
+        }
+    }
+
+    /** Consumes the indexes from the buffer, and returns the type that they identify. */
+    static Descriptor read(FileDescriptor file, ByteBuffer in) {
+        CodedInputStream numbers = CodedInputStream.newInstance(in.slice());
+        try {
+            int count = numbers.readSInt32();
+            Objects.checkIndex(count, in.remaining());
+            Descriptor type = file.getMessageTypes().get(count == 0 ? 0 : numbers.readSInt32());
+            for (int i = 1; i < count; i++) {
+                type = type.getNestedTypes().get(numbers.readSInt32());
+            }
+            in.position(in.position() + numbers.getTotalBytesRead());
+            return type;
+        } catch (IOException | IndexOutOfBoundsException e) {
+            throw new IllegalArgumentException("the value names no message type of the schema", e);
         }
     }
 }

@@ -10,6 +10,8 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.mortise.formats.registry.RegisteredSchema;
+import io.mortise.formats.registry.RegistryConverter;
 import io.mortise.formats.wire.FormatJson;
 import io.mortise.formats.wire.RegistryPrefix;
 import io.mortise.spi.connector.RecordFormat;
@@ -19,12 +21,13 @@ import io.mortise.spi.connector.Settings;
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Protobuf's binary encoding of one message type. */
+/** Protobuf's binary encoding. */
 public final class ProtobufFormat implements RecordFormat {
     @Override
     public String name() {
@@ -38,14 +41,13 @@ public final class ProtobufFormat implements RecordFormat {
 
     @Override
     public List<Setting> settings() {
-        return List.of(
+        return RegistryConverter.settingsAfter(
                 Setting.text(
-                                "descriptors",
-                                "the output of protoc --include_imports"
-                                        + " --descriptor_set_out, in base64; ${file:orders.b64}"
-                                        + " reads it from a file")
-                        .need(),
-                Setting.text("message", "fully qualified name of the message type").need(),
+                        "descriptors",
+                        "the output of protoc --include_imports"
+                                + " --descriptor_set_out, in base64; ${file:orders.b64}"
+                                + " reads it from a file"),
+                Setting.text("message", "fully qualified name of the message type"),
                 Setting.text(
                                 "unknown.fields",
                                 "what a sink does with fields that the descriptors lack")
@@ -56,9 +58,12 @@ public final class ProtobufFormat implements RecordFormat {
 
     @Override
     public Converter converter(Settings settings) {
+        boolean ignoresUnknown = settings.text("unknown.fields").equals("ignore");
+        if (RegistryConverter.isSelected(settings, "descriptors", "message")) {
+            return new RegistryConverter(settings, "PROTOBUF", it -> decoder(it, ignoresUnknown));
+        }
         Descriptor type = find(settings.text("descriptors"), settings.text("message"));
         RegistryPrefix prefix = RegistryPrefix.of(settings);
-        boolean ignoresUnknown = settings.text("unknown.fields").equals("ignore");
         return new Converter() {
             @Override
             public byte[] toJson(byte[] bytes) {
@@ -66,23 +71,7 @@ public final class ProtobufFormat implements RecordFormat {
                 if (prefix.expected()) {
                     MessageIndexes.check(type, value);
                 }
-                try {
-                    byte[] message = new byte[value.remaining()];
-                    value.get(message);
-                    DynamicMessage parsed = DynamicMessage.parseFrom(type, message);
-                    if (!ignoresUnknown) {
-                        MessageReader.requireKnownFields(parsed);
-                    }
-                    return FormatJson.write(MessageReader.read(parsed));
-                } catch (InvalidProtocolBufferException e) {
-                    throw new IllegalArgumentException(
-                            "the value is not a valid "
-                                    + type.getFullName()
-                                    + ": "
-                                    + e.getMessage()
-                                    + prefix.hint(bytes),
-                            e);
-                }
+                return decode(type, value, ignoresUnknown, prefix.hint(bytes));
             }
 
             @Override
@@ -96,6 +85,30 @@ public final class ProtobufFormat implements RecordFormat {
                 return out.toByteArray();
             }
         };
+    }
+
+    private static RegistryConverter.Decoder decoder(
+            RegisteredSchema schema, boolean ignoresUnknown) {
+        FileDescriptor file =
+                link(RegisteredFiles.ROOT, RegisteredFiles.of(schema), new HashMap<>());
+        return value -> decode(MessageIndexes.read(file, value), value, ignoresUnknown, "");
+    }
+
+    private static byte[] decode(
+            Descriptor type, ByteBuffer value, boolean ignoresUnknown, String hint) {
+        try {
+            byte[] message = new byte[value.remaining()];
+            value.get(message);
+            DynamicMessage parsed = DynamicMessage.parseFrom(type, message);
+            if (!ignoresUnknown) {
+                MessageReader.requireKnownFields(parsed);
+            }
+            return FormatJson.write(MessageReader.read(parsed));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(
+                    "the value is not a valid " + type.getFullName() + ": " + e.getMessage() + hint,
+                    e);
+        }
     }
 
     private static Descriptor find(String base64, String message) {

@@ -10,15 +10,21 @@ import com.networknt.schema.SchemaException;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 
+import io.mortise.formats.registry.RegisteredSchema;
+import io.mortise.formats.registry.RegistryConverter;
 import io.mortise.formats.wire.FormatJson;
 import io.mortise.formats.wire.RegistryPrefix;
 import io.mortise.spi.connector.RecordFormat;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.Settings;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** A record format that validates JSON against a JSON Schema and rejects invalid values. */
@@ -37,15 +43,18 @@ public final class JsonSchemaFormat implements RecordFormat {
 
     @Override
     public List<Setting> settings() {
-        return List.of(
-                Setting.text("schema", "the schema; ${file:order.json} reads it from a file")
-                        .need(),
+        return RegistryConverter.settingsAfter(
+                Setting.text("schema", "the schema; ${file:order.json} reads it from a file"),
                 RegistryPrefix.setting());
     }
 
     @Override
     public Converter converter(Settings settings) {
-        Schema schema = parse(settings.text("schema"));
+        if (RegistryConverter.isSelected(settings, "schema")) {
+            return new RegistryConverter(settings, "JSON", JsonSchemaFormat::decoder);
+        }
+        Schema schema =
+                parse(settings.text("schema"), Map.of(), SpecificationVersion.DRAFT_2020_12);
         RegistryPrefix prefix = RegistryPrefix.of(settings);
         return new Converter() {
             @Override
@@ -72,13 +81,45 @@ public final class JsonSchemaFormat implements RecordFormat {
         };
     }
 
-    /** Parses a schema, which must be self-contained: external references are not fetched. */
-    private static Schema parse(String text) {
+    private static RegistryConverter.Decoder decoder(RegisteredSchema registered) {
+        // Draft 7 is the default of Confluent's serializers.
+        Schema schema =
+                parse(registered.text(), registered.references(), SpecificationVersion.DRAFT_7);
+        return value -> {
+            byte[] json = new byte[value.remaining()];
+            value.get(json);
+            check(schema, json);
+            return json;
+        };
+    }
+
+    /** Returns the reference whose name is the longest ending of an address, or null. */
+    private static @Nullable String resolve(String address, Map<String, String> references) {
+        return references.keySet().stream()
+                .filter(name -> address.equals(name) || address.endsWith("/" + name))
+                .max(Comparator.comparingInt(String::length))
+                .map(references::get)
+                .orElse(null);
+    }
+
+    /** Parses a schema that refers only to the given ones: nothing is fetched. */
+    private static Schema parse(
+            String text, Map<String, String> references, SpecificationVersion dialect) {
         try {
             Schema parsed =
                     SchemaRegistry.withDefaultDialect(
-                                    SpecificationVersion.DRAFT_2020_12,
-                                    it -> it.schemaLoader(loader -> loader.block(iri -> true)))
+                                    dialect,
+                                    it ->
+                                            it.schemas(address -> resolve(address, references))
+                                                    .schemaLoader(
+                                                            loader ->
+                                                                    loader.block(
+                                                                            iri ->
+                                                                                    resolve(
+                                                                                                    iri
+                                                                                                            .toString(),
+                                                                                                    references)
+                                                                                            == null)))
                             .getSchema(FormatJson.read(text.getBytes(UTF_8)));
             parsed.initializeValidators();
             return parsed;

@@ -71,7 +71,7 @@ public final class RegistryPrefix {
         return !expected() && bytes.length > SIZE && bytes[0] == 0
                 ? "; the value seems to begin with the Confluent schema registry ID "
                         + ByteBuffer.wrap(bytes).getInt(1)
-                        + ": if so, set schema.id to it"
+                        + ": if so, set schema.id to it, or use registry.url"
                 : "";
     }
 }

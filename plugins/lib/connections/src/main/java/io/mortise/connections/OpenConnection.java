@@ -184,7 +184,7 @@ public abstract class OpenConnection extends TimeoutWheel.Entry {
     /**
      * Replaces control characters in a client's text, so that the client cannot forge log lines.
      */
-    protected static String printable(String text) {
+    public static String printable(String text) {
         return CONTROL.matcher(text).replaceAll("?");
     }
 }

@@ -11,6 +11,7 @@ import io.mortise.protocol.amqp.host.AdministeredExchanges;
 import io.mortise.protocol.amqp.host.AdministeredQueues;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
+import io.mortise.protocol.amqp.management.AdministeredTopology;
 import io.mortise.protocol.amqp.management.DefinitionsFile;
 import io.mortise.protocol.amqp.management.ManagementContext;
 import io.mortise.protocol.amqp.management.ManagementServer;
@@ -33,20 +34,30 @@ import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolExchanges;
 import io.mortise.spi.protocol.ProtocolQueues;
+import io.mortise.spi.protocol.ProtocolTopology;
+import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.protocol.TopicNaming;
+import io.mortise.spi.protocol.TopologyObject;
 import io.netty.channel.EventLoop;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** The running plugin. It accepts connections and keeps one set of handlers for each event loop. */
 final class AmqpServer
-        implements Protocol, ProtocolQueues, ProtocolExchanges, TopicNaming, DiskLimit {
+        implements Protocol,
+                ProtocolQueues,
+                ProtocolExchanges,
+                ProtocolTopology,
+                TopicNaming,
+                DiskLimit,
+                TenantSettings {
     private final ProtocolContext context;
     private final AmqpSettings settings;
     private final Counters counters;
@@ -55,6 +66,7 @@ final class AmqpServer
     private final VirtualHosts hosts;
     private final AdministeredQueues queues;
     private final AdministeredExchanges exchanges;
+    private final AdministeredTopology topology;
     private final Registration gauge;
     private final Registration revocations;
     private final DiskAlarm alarm;
@@ -98,6 +110,7 @@ final class AmqpServer
         if (definitions != null && !definitions.isEmpty()) {
             DefinitionsFile.load(inside, Path.of(definitions));
         }
+        this.topology = new AdministeredTopology(inside);
         this.management = new ManagementServer(inside);
         this.metrics = new MetricsServer(inside);
     }
@@ -158,6 +171,31 @@ final class AmqpServer
     }
 
     @Override
+    public <T extends TopologyObject> Stream<T> objects(TenantId tenant, Class<T> type) {
+        return topology.objects(tenant, type);
+    }
+
+    @Override
+    public Check check(Actor actor, TopologyObject object, List<TopologyObject> planned) {
+        return topology.check(actor, object, planned);
+    }
+
+    @Override
+    public boolean put(Actor actor, TopologyObject object) {
+        return topology.put(actor, object);
+    }
+
+    @Override
+    public boolean delete(Actor actor, TopologyObject object) {
+        return topology.delete(actor, object);
+    }
+
+    @Override
+    public void removeSettings(TenantId tenant) {
+        usage.limits().removeAll(Limits.Subject.VIRTUAL_HOST, VirtualHosts.name(tenant));
+    }
+
+    @Override
     public @Nullable String diskShortage() {
         return alarm.shortage();
     }
@@ -197,6 +235,7 @@ final class AmqpServer
         }
         alarm.close();
         management.close();
+        topology.close();
         metrics.close();
         revocations.close();
         gauge.close();

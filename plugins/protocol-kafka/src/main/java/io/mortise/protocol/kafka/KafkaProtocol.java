@@ -3,14 +3,24 @@
 
 package io.mortise.protocol.kafka;
 
+import io.mortise.protocol.kafka.handler.Handlers;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
+import io.mortise.spi.protocol.StatelessProtocolContext;
+import io.mortise.spi.protocol.StatelessProtocolProvider;
 
 /** The entry point of the plugin that serves Kafka clients. */
-public final class KafkaProtocol implements ProtocolProvider {
+public final class KafkaProtocol implements ProtocolProvider, StatelessProtocolProvider {
     @Override
     public Protocol start(ProtocolContext context) {
         return new KafkaServer(context);
+    }
+
+    @Override
+    public Protocol startStateless(StatelessProtocolContext context) {
+        return new KafkaListener(
+                context,
+                (services, sessions, _) -> Handlers.ofBrokerNode(context, services, sessions));
     }
 }

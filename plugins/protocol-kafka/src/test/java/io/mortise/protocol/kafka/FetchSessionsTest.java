@@ -90,6 +90,19 @@ class FetchSessionsTest {
     }
 
     @Test
+    void committedReadDiscardsRecordsThatWereDeletedMeanwhile() throws Exception {
+        append("t", 0);
+        append("t", 1);
+        var deleted = broker.topics().partition("t", 0);
+        deleted.beforeAbortedTransactions(() -> deleted.advanceStart(1, Runnable::run, _ -> {}));
+        FetchResponseData answer =
+                call(full(topic("t", at(0, 0), at(1, 0))).setIsolationLevel((byte) 1));
+        assertThat(told(answer)).containsExactly("t-0 OFFSET_OUT_OF_RANGE", "t-1@1+1");
+        assertThat(answer.responses().getFirst().partitions().getFirst().records().sizeInBytes())
+                .isZero();
+    }
+
+    @Test
     void movedBoundsAreNewsWithoutRecords() throws Exception {
         append("t", 0);
         int session =

@@ -6,6 +6,7 @@ package io.mortise.protocol.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.protocol.kafka.testing.FakeBroker;
+import io.mortise.spi.broker.Broker;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
 
@@ -17,6 +18,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -251,10 +254,43 @@ class WireTest {
                 .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
 
+    @Test
+    void theResponseToMetadataDescribesATopicThatItHasCreated() throws Exception {
+        var answer = client.call(metadata("new"), (short) 12, new MetadataResponseData());
+
+        assertThat(answer.topics().find("new").errorCode()).isZero();
+        assertThat(answer.topics().find("new").partitions()).isNotEmpty();
+    }
+
+    /** A Java client takes the peer link's greeting for a response of 1.3 GB. */
+    @Test
+    void aNodeWithoutItsListenerNeverAdvertisesTheLinkOfARelayedConnection() throws Exception {
+        broker.serveOnlyThrough(new Broker.Endpoint("kafka", "passive.example", 9092));
+
+        var answer = client.call(metadata("t"), (short) 12, new MetadataResponseData());
+
+        assertThat(answer.brokers())
+                .extracting(it -> it.host() + ":" + it.port())
+                .containsExactly("passive.example:9092");
+    }
+
+    @Test
+    void findCoordinatorWaitsForACoordinatorThatIsStarting() throws Exception {
+        long startNanos = System.nanoTime();
+        var answer =
+                client.call(
+                        new FindCoordinatorRequestData().setKey("g"),
+                        (short) 3,
+                        new FindCoordinatorResponseData());
+
+        boolean waitedInVain = System.nanoTime() - startNanos >= 2_000_000_000;
+        assertThat(Errors.forCode(answer.errorCode()))
+                .isIn(Errors.NONE, waitedInVain ? Errors.COORDINATOR_NOT_AVAILABLE : Errors.NONE);
+    }
+
     /** Java's consumer sends an empty name beside the id, others null. */
     @Test
     void metadataIsTakenByTopicId() throws Exception {
-        client.call(metadata("t"), (short) 12, new MetadataResponseData());
         Uuid id =
                 client.call(metadata("t"), (short) 12, new MetadataResponseData())
                         .topics()

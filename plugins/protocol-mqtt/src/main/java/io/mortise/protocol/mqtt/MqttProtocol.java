@@ -7,9 +7,11 @@ import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.protocol.ProtocolProvider;
+import io.mortise.spi.protocol.StatelessProtocolContext;
+import io.mortise.spi.protocol.StatelessProtocolProvider;
 
 /** The entry point of the {@code protocol-mqtt} plugin. */
-public final class MqttProtocol implements ProtocolProvider {
+public final class MqttProtocol implements ProtocolProvider, StatelessProtocolProvider {
     private static final String LISTENER = "mqtt";
     private static final int PORT = 1883;
 
@@ -22,5 +24,10 @@ public final class MqttProtocol implements ProtocolProvider {
                         LISTENER, PORT, new MqttDetector(), settings.connectTimeoutSeconds());
         server.listening(context.listen(spec, server::accept));
         return server;
+    }
+
+    @Override
+    public Protocol startStateless(StatelessProtocolContext context) {
+        return start(context);
     }
 }

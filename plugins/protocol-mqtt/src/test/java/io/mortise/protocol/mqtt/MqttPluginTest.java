@@ -47,7 +47,8 @@ class MqttPluginTest {
                                 64,
                                 64,
                                 "responses/{client_id}",
-                                ShareStrategies.DEFAULT));
+                                ShareStrategies.DEFAULT,
+                                false));
     }
 
     @Test

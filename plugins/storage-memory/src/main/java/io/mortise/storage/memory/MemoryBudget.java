@@ -43,6 +43,15 @@ final class MemoryBudget {
         }
     }
 
+    /** Reserves {@code bytes} even if that exceeds the limit. */
+    void overdraw(int bytes) {
+        used.addAndGet(bytes);
+    }
+
+    long maxBytes() {
+        return maxBytes;
+    }
+
     void give(int bytes) {
         used.addAndGet(-bytes);
     }

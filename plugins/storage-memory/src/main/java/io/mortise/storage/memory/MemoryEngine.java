@@ -6,12 +6,15 @@ import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.storage.AppendLimits;
 import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.storage.KeyValueSpaces;
 import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.SelfTrimming;
 import io.mortise.spi.storage.StorageEngine;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -22,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** A storage engine that keeps logs and key-value spaces in memory until it is closed. */
-final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming {
+final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming, AppendLimits {
     private static final Pattern SPACE = Pattern.compile("[a-z0-9._-]{1,200}");
 
     private final Map<LogId, MemoryLog> logs = new ConcurrentHashMap<>();
@@ -31,6 +34,7 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
     private final boolean dropOldest;
     private final Metrics.Counter dropped;
     private final Registration usedGauge;
+    private volatile boolean kernelEnforcesLimit;
     private TrimListener listener = (log, start) -> {};
 
     /**
@@ -82,10 +86,32 @@ final class MemoryEngine implements StorageEngine, KeyValueSpaces, SelfTrimming 
     void take(MemoryLog log, int bytes) throws IOException {
         while (!budget.tryTake(bytes)) {
             if (!dropOldest || !dropOldest()) {
-                budget.take(log.where(), bytes); // throws an exception that explains the limit
+                if (kernelEnforcesLimit) {
+                    budget.overdraw(bytes);
+                } else {
+                    budget.take(log.where(), bytes); // throws an exception that explains the limit
+                }
                 return;
             }
         }
+    }
+
+    @Override
+    public void enforceBeforeAppend() {
+        kernelEnforcesLimit = true;
+    }
+
+    @Override
+    public @Nullable String refusal(int batchBytes, long pendingBytes) {
+        if (batchBytes > budget.maxBytes()) {
+            return "a batch of %d bytes exceeds the memory engine's maxBytes of %d"
+                    .formatted(batchBytes, budget.maxBytes());
+        }
+        return dropOldest || budget.usedBytes() + pendingBytes + batchBytes <= budget.maxBytes()
+                ? null
+                : "the memory engine has reached its maxBytes of "
+                        + budget.maxBytes()
+                        + "; raise maxBytes, delete unneeded data, or set whenFull to drop-oldest";
     }
 
     private boolean dropOldest() {

@@ -38,17 +38,19 @@ final class LogHandle implements LogStorage, ImmediateReads {
     @Override
     public LogSlice read(long offset, long limit, int maxBytes) throws IOException {
         requireOpen();
-        return counted(engine.reader().read(log, offset, limit, maxBytes));
+        engine.readAhead().beforeRead(log, offset);
+        return served(engine.reader().read(log, offset, limit, maxBytes), limit, maxBytes);
     }
 
     @Override
     public @Nullable LogSlice readIfReady(long offset, long limit, int maxBytes) {
         LogSlice slice = closed ? null : ReadyBlocks.read(log, offset, limit, maxBytes);
-        return slice == null ? null : counted(slice);
+        return slice == null ? null : served(slice, limit, maxBytes);
     }
 
-    private LogSlice counted(LogSlice slice) {
+    private LogSlice served(LogSlice slice, long limit, int maxBytes) {
         log.streaming.read(slice.sizeInBytes());
+        engine.readAhead().afterRead(log, slice, limit, maxBytes);
         return slice;
     }
 
@@ -95,6 +97,7 @@ final class LogHandle implements LogStorage, ImmediateReads {
     public void close() throws IOException {
         if (!closed) {
             closed = true;
+            engine.readAhead().cancel(log);
             engine.closeLog(log);
         }
     }

@@ -43,6 +43,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
     private final Packs packs;
     private final Round round;
     private final LogReader reader;
+    private final ReadAhead readAhead;
     private final DamageLog damage;
     private final LogTruncation truncation;
     private final LogReplacement replacement;
@@ -68,6 +69,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
         recovered.takeLogs().forEach(log -> logs.put(log.id, log));
         this.damage = damage;
         reader = new LogReader(files, damage);
+        readAhead = new ReadAhead(reader, scheduler);
         truncation = new LogTruncation(files, reader);
         replacement = new LogReplacement(files, reader, truncation, roundLock);
         var packer = new LogPacker(packs, settings, metrics, damage);
@@ -115,6 +117,10 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
 
     LogReader reader() {
         return reader;
+    }
+
+    ReadAhead readAhead() {
+        return readAhead;
     }
 
     Iterable<SegmentLog> allLogs() {
@@ -599,6 +605,7 @@ final class SegmentEngine implements StorageEngine, CheckableStorage, DiskSpace 
 
     @Override
     public void close() throws IOException {
+        readAhead.stop();
         background.stop();
         ahead.stop();
         round.lock.lock();

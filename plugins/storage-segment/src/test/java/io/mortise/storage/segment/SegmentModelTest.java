@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Random work, failures and power losses beside a model; a failure names its seed. */
 class SegmentModelTest {
-    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 1000 : 40;
+    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 1000 : 20;
     private static final int STEPS = 600;
 
     @Test

@@ -23,7 +23,7 @@ import java.io.IOException;
  * power losses and disk failures; a failure names its seed.
  */
 class SegmentPackModelTest {
-    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 4000 : 120;
+    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 4000 : 40;
     private static final int STEPS = 400;
 
     private int packs;

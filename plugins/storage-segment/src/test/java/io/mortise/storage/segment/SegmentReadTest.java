@@ -35,6 +35,7 @@ import java.util.UUID;
 class SegmentReadTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(81, 1)), 1, 1);
     private static final int MAX_BYTES = 64 << 10;
+    private static final int LARGE_BYTES = ReadAhead.MIN_BYTES + 40_000;
 
     private final VolatileFileLayer files = new VolatileFileLayer();
     private final EngineHarness harness = EngineBench.shipped(files);
@@ -152,6 +153,61 @@ class SegmentReadTest {
         assertThat(readAll()).isLessThanOrEqualTo(6); // its index, and the block that grows
         harness.scheduler().advanceNanos(120_000_000_000L); // nobody reads: it is closed
         assertThat(readAll()).isLessThanOrEqualTo(6);
+        engine.close();
+    }
+
+    /** Reads the start of the log as a lagging consumer does, and returns the next offset. */
+    private long readLarge() throws IOException {
+        try (LogSlice slice = log.read(0, log.endOffset(), LARGE_BYTES)) {
+            return slice.nextOffset();
+        }
+    }
+
+    @Test
+    void theBlocksAfterEachLargeReadAreVerifiedInTheBackground() throws IOException {
+        write(50, 20_000);
+        long second = readLarge();
+        assertThat(ready(second, log.endOffset(), LARGE_BYTES)).isNull();
+
+        harness.scheduler().advanceNanos(0);
+
+        long third;
+        try (LogSlice slice = ready(second, log.endOffset(), LARGE_BYTES)) {
+            assertThat(slice).isNotNull();
+            third = slice.nextOffset();
+        }
+        assertThat(ready(third, log.endOffset(), LARGE_BYTES)).isNull();
+        harness.scheduler().advanceNanos(0);
+        try (LogSlice slice = ready(third, log.endOffset(), LARGE_BYTES)) {
+            assertThat(slice).isNotNull();
+        }
+        engine.close();
+    }
+
+    @Test
+    void damageThatIsFoundAheadIsRefusedToTheReader() throws IOException {
+        write(50, 20_000);
+        long second = readLarge();
+        files.flipBit("extents/1-0.extent", 4096 + second * 20_061 + 3_000, 3);
+
+        harness.scheduler().advanceNanos(0);
+
+        assertThat(ready(second, log.endOffset(), LARGE_BYTES)).isNull();
+        assertThatThrownBy(() -> log.read(second, log.endOffset(), LARGE_BYTES))
+                .isInstanceOf(CorruptLogException.class);
+        engine.close();
+    }
+
+    @Test
+    void aClosedLogIsNotReadAhead() throws IOException {
+        write(50, 20_000);
+        var _ = readLarge();
+        log.close();
+        int before = fileReads;
+
+        harness.scheduler().advanceNanos(0);
+
+        assertThat(fileReads).isEqualTo(before);
         engine.close();
     }
 

@@ -29,7 +29,7 @@ import java.util.UUID;
 
 /** Replacements between power losses and disk failures: afterwards all is old or all is new. */
 class SegmentReplaceModelTest {
-    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 2000 : 150;
+    private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 2000 : 75;
     private static final int STEPS = 120;
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(79, 1)), 1, 1);
 

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
-/** The compatibility tests and helper methods that sinks and sources share. */
+/** The compatibility tests and helper methods that all kinds of connectors share. */
 abstract class ConnectorTck {
     private static final AtomicLong NUMBERS = new AtomicLong(1);
     private static final long NUMBERS_OF_A_TEST = 1_000_000;
@@ -58,6 +58,11 @@ abstract class ConnectorTck {
     /** Returns the maximum time to wait for the external system. The default is 30 seconds. */
     protected Duration patience() {
         return Duration.ofSeconds(30);
+    }
+
+    /** Returns false if there is no external system that {@link #away} could affect. */
+    boolean hasExternalSystem() {
+        return true;
     }
 
     final void away(TaskHarness harness) throws Exception {
@@ -205,6 +210,9 @@ abstract class ConnectorTck {
     final void saysWhetherItReachesTheOtherSystem() throws Exception {
         try (TaskHarness harness = harness(settings())) {
             harness.test();
+            if (!hasExternalSystem()) {
+                return;
+            }
             away(harness);
             try {
                 Exception failure = failure(harness::test);

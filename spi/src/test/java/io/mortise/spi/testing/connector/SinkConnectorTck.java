@@ -12,7 +12,9 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Guarantee;
 import io.mortise.spi.connector.RejectedRecordException;
+import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
+import io.mortise.spi.connector.SinkTask.Rejections;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -280,6 +283,51 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         }
     }
 
+    /**
+     * A task must not wait for the locks of a predecessor whose node hangs. The predecessor is held
+     * where it reports a rejected record, which is typically just before its commit.
+     */
+    @TestFactory
+    final Stream<DynamicTest> takesOverFromATaskThatHangs() throws Exception {
+        return connector().keepsPositions(complete(settings())) && unfit(first()) != null
+                ? Stream.of(DynamicTest.dynamicTest("before its commit", this::takeOver))
+                : Stream.empty();
+    }
+
+    private void takeOver() throws Exception {
+        var hanging = new CompletableFuture<Boolean>();
+        var released = new CompletableFuture<Boolean>();
+        Rejections hang =
+                _ -> {
+                    hanging.complete(true);
+                    released.join();
+                };
+        try (SinkHarness harness = tolerating("all");
+                SinkRun earlier = harness.task();
+                SinkRun later = harness.task()) {
+            append(harness, 0, 1);
+            appendUnfit(harness, 2);
+            earlier.start();
+            var records =
+                    List.copyOf(harness.records(new SinkPartition(topic(), (int) (first() % 2))));
+            var failure =
+                    CompletableFuture.supplyAsync(
+                            () -> catchException(() -> earlier.task().put(records, hang)),
+                            Thread::startVirtualThread);
+            try {
+                harness.await(hanging::isDone, () -> "the invalid record was not rejected");
+                append(harness, 4, 5);
+                later.finish();
+            } finally {
+                released.complete(true);
+            }
+            assertThat(failure.get(patience().toMillis(), TimeUnit.MILLISECONDS))
+                    .as("put() of the older task must fail when it continues")
+                    .isNotNull();
+            assertGuaranteed(numbers(0, 4));
+        }
+    }
+
     @Test
     final void movesPositionsThatItKeeps() throws Exception {
         assumeTrue(
@@ -289,21 +337,62 @@ public abstract class SinkConnectorTck extends ConnectorTck {
                 SinkRun run = harness.task()) {
             append(harness, 0, FEW);
             run.finish();
-            Map<SinkPartition, Long> back =
-                    Map.of(
-                            new SinkPartition(topic(), 0), first() + 2,
-                            new SinkPartition(topic(), 1), first() + 2);
-            harness.call(
-                    "moveTo",
-                    () -> {
-                        run.task().moveTo(back);
-                        return true;
-                    });
-            run.stop();
+            Map<SinkPartition, Long> back = moveBothPartitions(harness, run, first() + 2);
             assertThat(run.start())
                     .as("positions returned by start() after moveTo()")
                     .containsAllEntriesOf(back);
         }
+    }
+
+    /**
+     * After the log has lost exported records, new ones must neither be dropped nor replace them.
+     */
+    @TestFactory
+    final Stream<DynamicTest> resumesWhereTheLogDiverged() throws Exception {
+        Settings settings = complete(settings());
+        return connector().keepsPositions(settings) && connector().acceptsReusedOffsets(settings)
+                ? Stream.of(DynamicTest.dynamicTest("reused offsets", this::writeAtReusedOffsets))
+                : Stream.empty();
+    }
+
+    private void writeAtReusedOffsets() throws Exception {
+        try (SinkHarness harness = harness(settings())) {
+            append(harness, 0, 2 * FEW);
+            try (SinkRun run = harness.task()) {
+                run.finish();
+            }
+            long diverged = first() + FEW;
+            harness.truncate(diverged);
+            for (long number : range(2 * FEW, 4 * FEW)) {
+                harness.append(
+                        (int) (number % 2), number - FEW, Long.toString(number), value(number));
+            }
+            try (SinkRun run = harness.task()) {
+                run.start();
+                moveBothPartitions(harness, run, diverged);
+                run.finish();
+                assertArrivedOnce(range(0, 4 * FEW));
+            }
+        }
+    }
+
+    /** Moves the positions of a started task, stops it, and returns the new positions. */
+    private Map<SinkPartition, Long> moveBothPartitions(
+            SinkHarness harness, SinkRun run, long offset) throws Exception {
+        Map<SinkPartition, Long> positions =
+                Map.of(
+                        new SinkPartition(topic(), 0),
+                        offset,
+                        new SinkPartition(topic(), 1),
+                        offset);
+        harness.call(
+                "moveTo",
+                () -> {
+                    run.task().moveTo(positions);
+                    return true;
+                });
+        run.stop();
+        return positions;
     }
 
     @Test

@@ -65,6 +65,12 @@ public final class SinkHarness extends TaskHarness {
         records(new SinkPartition(record.topic(), record.partition())).add(record);
     }
 
+    /** Removes the records from an offset on in all partitions, as a restore of the broker does. */
+    public void truncate(long offset) {
+        partitions.values().forEach(records -> records.removeIf(it -> it.offset() >= offset));
+        positions.replaceAll((_, next) -> Math.min(next, offset));
+    }
+
     /** Creates a task without starting it. */
     public SinkRun task() throws Exception {
         return new SinkRun(this, call("task", () -> connector.task(context())));

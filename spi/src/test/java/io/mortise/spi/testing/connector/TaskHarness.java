@@ -6,6 +6,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.Remedy;
 import io.mortise.spi.connector.Connector;
 import io.mortise.spi.connector.Journal;
+import io.mortise.spi.connector.Output;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.TaskContext;
@@ -81,6 +82,11 @@ abstract class TaskHarness implements AutoCloseable {
 
     /** Returns the topics of the connector definition. */
     abstract List<String> topics();
+
+    /** Returns the output for the tasks of a processor. */
+    Output output() {
+        throw new IllegalStateException("only the tasks of a processor have an output");
+    }
 
     /** Creates the context for a new task, with an epoch greater than that of all earlier tasks. */
     final TaskContext context() {
@@ -234,6 +240,11 @@ abstract class TaskHarness implements AutoCloseable {
         @Override
         public Journal journal(String called) {
             return journals.computeIfAbsent(called, key -> new MemoryJournal());
+        }
+
+        @Override
+        public Output output() {
+            return TaskHarness.this.output();
         }
 
         @Override

@@ -40,6 +40,11 @@ final class DefectiveSink extends DefectiveConnector implements SinkConnector {
     }
 
     @Override
+    public boolean acceptsReusedOffsets(Settings settings) {
+        return true;
+    }
+
+    @Override
     public SinkTask task(TaskContext context) {
         return new Task(context);
     }

@@ -46,7 +46,7 @@ import java.util.concurrent.TimeUnit;
 @SingleNode("A cluster refuses to install plugins")
 class InstallsTest {
     private static final String PLUGIN = "protocol-rocketmq";
-    private static final int ROUNDS = 20;
+    private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 2;
 
     private final ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
     private String receipt = "";

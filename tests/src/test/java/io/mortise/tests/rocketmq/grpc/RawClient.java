@@ -36,12 +36,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The service by the makers' generated stubs, with nothing between them and the test. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
     final ManagedChannel channel;
     final MessagingServiceGrpc.MessagingServiceBlockingStub stub;
     private final Metadata headers = new Metadata();
 
-    RawClient(int port, String... moreHeaders) {
+    public RawClient(int port, String... moreHeaders) {
         channel = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
         header("x-mq-client-id", UUID.randomUUID().toString());
         for (int i = 0; i < moreHeaders.length; i += 2) {
@@ -114,7 +114,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /** Calls a method with whatever bytes, and gives all its answers. */
-    List<byte[]> call(String method, byte[] request) {
+    public List<byte[]> call(String method, byte[] request) {
         var bytes =
                 new MethodDescriptor.Marshaller<byte[]>() {
                     @Override

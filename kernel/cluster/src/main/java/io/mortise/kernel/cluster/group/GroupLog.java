@@ -5,6 +5,8 @@ package io.mortise.kernel.cluster.group;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * One member's view of the log of a Raft group. The log does not interpret entries. An instance
@@ -28,6 +30,11 @@ public interface GroupLog extends AutoCloseable {
          * @return false if the entry must be offered again after a short while
          */
         boolean apply(Position position, ByteBuffer entry);
+
+        /** Called between the entries with the voters that are committed from there on. */
+        default void votersCommitted(Set<MemberId> voters) {
+            // Only a listener that writes checkpoints needs them.
+        }
 
         /** Called when this member is the leader and has applied all entries of earlier terms. */
         void elected(long term);
@@ -53,12 +60,26 @@ public interface GroupLog extends AutoCloseable {
     void skipTo(Position copied) throws IOException;
 
     /**
-     * Joins the group. May block.
+     * Joins the group. A member that is not a voter waits until the leader adds it. May block.
      *
      * @param applied the last entry that the listener does not need
-     * @throws IOException if the log is damaged or lacks entries that follow {@code applied}
+     * @param voters the voters at that entry, or empty for the founders
+     * @throws LogGapException if the log lacks entries that follow {@code applied}
+     * @throws LogLostException if the member must not vote again
      */
-    void start(Position applied, Listener listener) throws IOException;
+    void start(Position applied, Set<MemberId> voters, Listener listener) throws IOException;
+
+    /** Returns the latest voters in this member's log. Thread-safe; does not block. */
+    Voters voters();
+
+    /**
+     * Adds or removes one voter other than this member, which must be the leader. A new voter must
+     * have been started at a checkpoint.
+     *
+     * @return a stage that fails if the voters are not the expected ones, or if the outcome is
+     *     unknown
+     */
+    CompletionStage<Void> changeVoters(Set<MemberId> expected, Set<MemberId> next);
 
     /**
      * Proposes an entry. One thread at a time calls this, after {@link Listener#elected}. The entry
@@ -86,6 +107,15 @@ public interface GroupLog extends AutoCloseable {
 
     /** Returns this member's view of the group. Thread-safe; does not block. */
     GroupStatus status();
+
+    /** Returns the state of this member's files. Thread-safe; does not block. */
+    LocalLogStatus localStatus();
+
+    /**
+     * Returns true if a majority has followed this member so recently that no other one can have
+     * been elected, except by {@link #transferLeadership}. Thread-safe; does not block.
+     */
+    boolean hasLease();
 
     /** Leaves the group. The listener is not called after this method has returned. */
     @Override

@@ -3,16 +3,34 @@
 
 package io.mortise.kernel.cluster.member;
 
+import io.mortise.kernel.cluster.group.MemberId;
+import io.mortise.kernel.config.ClusterConfig;
+import io.mortise.kernel.config.MetadataConfig.Peer;
+
 /**
- * A member of the cluster: a node together with the data directory that it had when the cluster was
- * founded.
+ * A member of the cluster: a node together with its data directory.
  *
- * @param directoryId the random identity of the node's data directory
+ * @param directoryId the random identity of that directory, or empty while it is unknown
  * @param port the port of Raft traffic; the peer link uses the next one
  */
-public record Member(int nodeId, String directoryId, String host, int port) {
-    /** Returns the member's id in the Raft group. A node with a new disk has a different one. */
-    public String raftId() {
-        return nodeId + "-" + directoryId;
+public record Member(int nodeId, String directoryId, String host, int port, Membership membership) {
+    public MemberId id() {
+        return new MemberId(nodeId, directoryId);
+    }
+
+    public String address() {
+        return ClusterConfig.address(host, port);
+    }
+
+    public Member with(Membership other) {
+        return new Member(nodeId, directoryId, host, port, other);
+    }
+
+    static Member of(Peer peer, String directoryId, Membership membership) {
+        return new Member(peer.id(), directoryId, peer.host(), peer.port(), membership);
+    }
+
+    Peer peer() {
+        return new Peer(nodeId, host, port);
     }
 }

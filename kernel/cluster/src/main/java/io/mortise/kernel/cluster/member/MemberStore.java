@@ -2,37 +2,49 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.member;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.runtime.FileLayer;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * The files {@code identity} and {@code members}. Each is written once and holds pairs of node id
- * and directory id. The getters do not block and may be called from any thread.
+ * The files {@code identity} and {@code members}, which are written once and hold pairs of node id
+ * and directory id, and the file {@code roster}. The getters do not block and may be called from
+ * any thread.
  */
 final class MemberStore {
     private static final int IDENTITY_MAGIC = 0x4D43_4944; // "MCID"
     private static final int MEMBERS_MAGIC = 0x4D43_4D42; // "MCMB"
+    private static final int ROSTER_MAGIC = 0x4D43_524F; // "MCRO"
     private static final int VERSION = 1;
     private static final int PAIR_BYTES = Integer.BYTES + Long.BYTES;
     private static final Pattern DIRECTORY_ID = Pattern.compile("[0-9a-f]{16}");
 
     private final SmallFile membersFile;
+    private final SmallFile rosterFile;
+    private final SmallFile removedFile;
     private final String directoryId;
     private volatile Map<Integer, String> members;
 
-    private MemberStore(SmallFile membersFile, String directoryId, Map<Integer, String> members) {
+    private MemberStore(
+            FileLayer files,
+            SmallFile membersFile,
+            String directoryId,
+            Map<Integer, String> members) {
+        this.rosterFile = new SmallFile(files, "", "roster", ROSTER_MAGIC, VERSION);
+        this.removedFile = new SmallFile(files, "", "removed", ROSTER_MAGIC, VERSION);
         this.membersFile = membersFile;
         this.directoryId = directoryId;
         this.members = members;
@@ -41,11 +53,9 @@ final class MemberStore {
     /**
      * Reads the files, and stores a new identity if neither exists.
      *
-     * @param nodeIds the ids in {@code cluster.peers}
      * @throws RefusedException if a file is damaged or contradicts the configuration
      */
-    static MemberStore open(
-            FileLayer files, int nodeId, Set<Integer> nodeIds, RandomGenerator random)
+    static MemberStore open(FileLayer files, int nodeId, RandomGenerator random)
             throws IOException {
         var identityFile = new SmallFile(files, "", "identity", IDENTITY_MAGIC, VERSION);
         var membersFile = new SmallFile(files, "", "members", MEMBERS_MAGIC, VERSION);
@@ -65,23 +75,12 @@ final class MemberStore {
                     "nodeId is %d, but this data directory belongs to node %d: correct nodeId, or use this node's own directory"
                             .formatted(nodeId, identity.keySet().iterator().next()));
         }
-        if (!members.isEmpty()) {
-            checkNodeIds(members.keySet(), nodeIds);
-            if (!directoryId.equals(members.get(nodeId))) {
-                throw damaged(identityFile, "does not match the file cluster/members");
-            }
+        if (!members.isEmpty()
+                && !directoryId.equals(members.get(nodeId))
+                && !files.exists("roster")) {
+            throw damaged(identityFile, "does not match the file cluster/members");
         }
-        return new MemberStore(membersFile, directoryId, members);
-    }
-
-    /** Refuses a configuration that lists other nodes than the cluster was founded with. */
-    static void checkNodeIds(Set<Integer> founders, Set<Integer> configured) {
-        if (!founders.equals(configured)) {
-            throw new RefusedException(
-                    Reason.INVALID_CONFIG,
-                    "cluster.peers lists the nodes %s, but the cluster was founded with the nodes %s. Changing the members is not supported yet: list the original nodes"
-                            .formatted(new TreeSet<>(configured), new TreeSet<>(founders)));
-        }
+        return new MemberStore(files, membersFile, directoryId, members);
     }
 
     static boolean isDirectoryId(String text) {
@@ -92,7 +91,9 @@ final class MemberStore {
         return directoryId;
     }
 
-    /** Returns the directory ids by node id, or an empty map if they are not stored yet. */
+    /**
+     * Returns the founders' directory ids by node id, or an empty map if they are not stored yet.
+     */
     Map<Integer, String> members() {
         return members;
     }
@@ -101,6 +102,23 @@ final class MemberStore {
     void storeMembers(Map<Integer, String> founders) throws IOException {
         write(membersFile, founders);
         members = Map.copyOf(founders);
+    }
+
+    @Nullable Roster readRoster() throws IOException {
+        ByteBuffer body = rosterFile.read();
+        if (body == null && rosterFile.exists()) {
+            throw damaged(rosterFile, "is damaged");
+        }
+        return body == null ? null : Roster.parse(UTF_8.decode(body).toString());
+    }
+
+    void storeRoster(Roster roster) throws IOException {
+        rosterFile.write(MemberJson.encode(roster));
+    }
+
+    /** Tells the command line why this node has stopped answering. */
+    void markRemoved() throws IOException {
+        removedFile.write(new byte[0]);
     }
 
     private static Map<Integer, String> read(SmallFile file) throws IOException {
@@ -130,7 +148,7 @@ final class MemberStore {
     private static RefusedException damaged(SmallFile file, String problem) {
         return new RefusedException(
                 Reason.STORAGE_FAILED,
-                "the file cluster/%s in the data directory %s. It is not recreated, because the node could then vote as a member that it is not: restore this file from a copy"
+                "the file cluster/%s in the data directory %s. It is not recreated, because the node could then vote as a member that it is not: move the folder cluster out of the data directory, and the node returns as a new member"
                         .formatted(file.path(), problem));
     }
 }

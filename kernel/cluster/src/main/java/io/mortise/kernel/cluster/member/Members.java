@@ -1,21 +1,17 @@
 // Copyright 2026 the Mortise authors
 // SPDX-License-Identifier: Apache-2.0
+
 package io.mortise.kernel.cluster.member;
 
-import static java.util.Objects.requireNonNull;
-import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toUnmodifiableSet;
-
+import io.mortise.kernel.cluster.member.DirectoryContents.Owner;
 import io.mortise.kernel.cluster.peer.ClusterKey;
-import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerLink;
-import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.Clock;
-import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.jspecify.annotations.Nullable;
@@ -24,91 +20,92 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
- * Determines the members of the cluster and monitors the other nodes over the peer link.
- * Thread-safe.
+ * Brings this node into its cluster, and monitors the other nodes over the peer link. Thread-safe.
  */
 public final class Members implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Members.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long WAITING_LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final ClusterConfig config;
-    private final MemberStore store;
-    private final FoundingRules rules;
-    private final Scheduler scheduler;
-    private final PeerLink link;
-    private final List<PeerMonitor> monitors = new ArrayList<>();
-    private final List<Registration> timers = new ArrayList<>();
-    private final CompletableFuture<List<Member>> founded = new CompletableFuture<>();
-
     /**
-     * True until the member list is stored, founding fails or this instance is closed. Guarded by
-     * this, which is held while the list is written, so that no write follows {@link #close}.
+     * What this node tells the others. The suppliers are called on the link's event loop, possibly
+     * before {@link #open} returns, and must not block.
      */
-    private boolean founding;
+    public record LocalNode(
+            Supplier<NodeReport> report,
+            Supplier<DirectoryContents> contents,
+            int maxFeatureLevel) {}
+
+    /** A node that may be admitted, and has answered at its address. */
+    public record Applicant(Member member, NodeReport report) {}
+
+    private final KnownMembers known;
+    private final LocalNode node;
+    private final FoundingRules rules;
+    private final Admissions admissions;
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final StatusResponder responder;
+    private final PeerLink link;
+    private final long openedNanos;
+    private final Map<Integer, PeerMonitor> monitors = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> entered = new CompletableFuture<>();
+    private final CompletableFuture<Refusal> removal = new CompletableFuture<>();
+    private volatile List<Registration> timers = List.of();
+
+    /** Held while a file is written, so that no write follows {@link #close}. */
+    private final ReentrantLock writing = new ReentrantLock();
+
+    private volatile boolean closed;
 
     private Members(
-            ClusterConfig config,
-            MemberStore store,
-            FoundingRules rules,
+            List<Peer> configured,
+            KnownMembers known,
+            @Nullable ClusterKey key,
+            LocalNode node,
             Scheduler scheduler,
-            PeerLink link) {
-        this.config = config;
-        this.store = store;
-        this.rules = rules;
+            Clock clock) {
+        Member self = known.self();
+        this.known = known;
+        this.node = node;
+        this.rules = new FoundingRules(self.id(), configured);
+        this.admissions = new Admissions(known, clock);
         this.scheduler = scheduler;
-        this.link = link;
+        this.clock = clock;
+        this.responder = new StatusResponder(known, rules.peers(), admissions, node, clock);
+        this.link = PeerLink.open(self.host(), self.port() + 1, key, responder);
+        this.openedNanos = clock.nanoTime();
     }
 
     /**
      * Binds the peer link and starts to poll the other nodes, without waiting for them.
      *
      * @param key the cluster's key, or null for plaintext
-     * @param files the existing directory {@code cluster} of the data directory
-     * @param report supplies this node's report. It is called on the link's event loop, possibly
-     *     before this method returns, and must not block.
-     * @throws RefusedException if the port cannot be bound, or if the stored files are damaged or
-     *     contradict the configuration
+     * @throws RefusedException if the port cannot be bound
      */
     public static Members open(
-            ClusterConfig config,
-            int nodeId,
+            List<Peer> configured,
+            KnownMembers known,
             @Nullable ClusterKey key,
-            FileLayer files,
-            Supplier<NodeReport> report,
+            LocalNode node,
             Scheduler scheduler,
-            Clock clock,
-            RandomGenerator random)
-            throws IOException {
-        Peer self =
-                config.peers().stream()
-                        .filter(peer -> peer.id() == nodeId)
-                        .findFirst()
-                        .orElseThrow();
-        Set<Integer> nodeIds = config.peers().stream().map(Peer::id).collect(toUnmodifiableSet());
-        List<String> peers =
-                config.peers().stream()
-                        .map(peer -> ClusterConfig.format(peer).toLowerCase(Locale.ROOT))
-                        .toList();
-        MemberStore store = MemberStore.open(files, nodeId, nodeIds, random);
-        var rules = new FoundingRules(nodeId, store.directoryId(), nodeIds, peers);
-        var responder = new StatusResponder(rules, store, report, clock);
-        PeerLink link = PeerLink.open(self.host(), self.port() + 1, key, responder);
-        var members = new Members(config, store, rules, scheduler, link);
+            Clock clock) {
+        var members = new Members(configured, known, key, node, scheduler, clock);
         try {
-            members.start(clock);
+            members.start();
         } catch (RuntimeException failure) {
             members.close();
             throw failure;
@@ -116,90 +113,206 @@ public final class Members implements AutoCloseable {
         return members;
     }
 
-    private synchronized void start(Clock clock) {
-        for (Peer peer : config.peers()) {
-            if (peer.id() != rules.nodeId()) {
-                var client = link.client(peer.host(), peer.port() + 1);
-                monitors.add(new PeerMonitor(peer, client, store, clock, this::onResponse));
-            }
+    private void start() {
+        if (!known.hasEntered()) {
+            LOG.info(
+                    "Waiting for the other nodes of {} to found the cluster or admit this node",
+                    rules.peers());
+        } else if (!known.isRemoved()) {
+            entered.complete(null);
         }
-        founding = store.members().isEmpty();
-        if (founding) {
-            LOG.info("Waiting for the other nodes of {} to found the cluster", rules.peers());
-            timers.add(scheduler.repeat(this::logMissingPeers, WAITING_LOG_NANOS));
-        } else {
-            founded.complete(memberList());
-        }
-        for (PeerMonitor monitor : monitors) {
-            scheduler.execute(monitor::poll);
-            timers.add(scheduler.repeat(monitor::poll, POLL_NANOS));
-        }
+        poll();
+        timers =
+                List.of(
+                        scheduler.repeat(this::poll, POLL_NANOS),
+                        scheduler.repeat(this::store, POLL_NANOS),
+                        scheduler.repeat(this::logWaiting, WAITING_LOG_NANOS));
     }
 
     /**
-     * Returns the members, sorted by node id, once this directory has stored them. The stage is
-     * already complete if they were stored earlier, and otherwise completes on the scheduler. It
-     * fails with a {@link RefusedException} if this node must not join, if the list cannot be
-     * stored, or if this instance is closed first.
+     * Returns a stage that completes once this directory is a member. It fails with a {@link
+     * RefusedException} if this node must not join, if its files cannot be stored, or if this
+     * instance is closed first.
      */
-    public CompletionStage<List<Member>> founded() {
-        return founded;
+    public CompletionStage<Void> entered() {
+        return entered;
+    }
+
+    /** Returns a stage that completes when this directory has been removed or replaced. */
+    public CompletionStage<Refusal> removal() {
+        return removal;
+    }
+
+    public KnownMembers known() {
+        return known;
     }
 
     public PeerLink link() {
         return link;
     }
 
-    /** Returns the status of every other node, sorted by node id. Does not block. */
+    /** Returns the status of every other member, sorted by node id. Does not block. */
     public List<PeerStatus> peers() {
-        return monitors.stream().map(PeerMonitor::status).toList();
+        return known.roster().members().stream()
+                .map(Member::nodeId)
+                .filter(id -> id != rules.self().nodeId())
+                .map(this::status)
+                .toList();
+    }
+
+    private PeerStatus status(int nodeId) {
+        PeerMonitor monitor = monitors.get(nodeId);
+        return monitor == null ? new PeerStatus(nodeId, false, null, 0, null) : monitor.status();
+    }
+
+    /** Returns the nodes that wait for this active node to admit them. */
+    public List<Applicant> applicants() {
+        Map<Integer, StatusResponse> responses = currentResponses();
+        List<Applicant> found = new ArrayList<>();
+        for (Member member : admissions.applicants()) {
+            StatusResponse response = responses.get(member.nodeId());
+            if (response != null
+                    && response.report() != null
+                    && response.members().isEmpty()
+                    && response.directoryId().equals(member.directoryId())) {
+                found.add(new Applicant(member, response.report()));
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns true if all nodes but one are empty and that one has not answered, as before a single
+     * node is restarted to found the cluster.
+     */
+    public boolean awaitsFounder() {
+        Collection<StatusResponse> responses = currentResponses().values();
+        return !known.hasEntered()
+                && node.contents().get().owner() == Owner.NOBODY
+                && responses.size() == rules.configured().size() - 2
+                && responses.stream()
+                        .allMatch(
+                                it ->
+                                        it.members().isEmpty()
+                                                && it.contents().owner() == Owner.NOBODY);
+    }
+
+    /** Describes what this node waits for before it can enter a cluster, or returns null. */
+    public @Nullable String waitingFor() {
+        if (known.hasEntered()) {
+            return null;
+        }
+        boolean clusterExists =
+                node.contents().get().owner() == Owner.MEMBER
+                        || currentResponses().values().stream()
+                                .anyMatch(
+                                        it ->
+                                                !it.members().isEmpty()
+                                                        || it.contents().owner() == Owner.MEMBER);
+        return clusterExists
+                ? "this node waits until an active node admits it. That node must reach it at "
+                        + known.self().address()
+                        + ", and all nodes need release 0.7.0 or later. If a majority of the"
+                        + " members is lost, see 'mortise cluster recover --help'"
+                : "all nodes must run to found the cluster";
+    }
+
+    private void poll() {
+        Map<Integer, Peer> wanted = known.addresses();
+        admissions.applicants().forEach(it -> wanted.putIfAbsent(it.nodeId(), it.peer()));
+        wanted.remove(rules.self().nodeId());
+        for (PeerMonitor monitor : List.copyOf(monitors.values())) {
+            if (!wanted.containsValue(monitor.peer())) {
+                monitors.remove(monitor.peer().id());
+                monitor.stop();
+            }
+        }
+
+        for (Peer peer : wanted.values()) {
+            PeerMonitor monitor =
+                    monitors.computeIfAbsent(
+                            peer.id(),
+                            _ ->
+                                    new PeerMonitor(
+                                            peer,
+                                            link.client(peer.host(), peer.port() + 1),
+                                            known,
+                                            clock,
+                                            this::onResponse));
+            scheduler.execute(() -> monitor.poll(request(monitor.status())));
+        }
+    }
+
+    private byte[] request(PeerStatus peer) {
+        if (!known.hasEntered()) {
+            return MemberJson.encode(
+                    new StatusRequest(
+                            new Admissions.Application(
+                                    known.self(), node.contents().get(), node.maxFeatureLevel()),
+                            null));
+        }
+        Roster roster = known.committed();
+        return roster == null || peer.reachable() || roster.find(peer.nodeId()) == null
+                ? new byte[0]
+                : MemberJson.encode(new StatusRequest(null, roster));
     }
 
     private void onResponse() {
-        if (!founded.isDone()) {
-            scheduler.execute(this::tryToFound);
+        if (!entered.isDone()) {
+            scheduler.execute(this::store);
         }
     }
 
-    /** Completes the stage outside the lock, because its dependents start the node. */
-    private void tryToFound() {
+    /** Stores what this node has learnt of its own membership and that of others. */
+    private void store() {
+        writing.lock();
         try {
-            if (storeMembersIfKnown()) {
-                List<Member> members = memberList();
-                LOG.info(
-                        "The members of the cluster are {}",
-                        members.stream().map(Member::raftId).toList());
-                founded.complete(members);
+            if (closed || entered.isCompletedExceptionally() || removal.isDone()) {
+                return;
+            }
+            if (!known.hasEntered()) {
+                tryToEnter();
+            } else if (known.save()) {
+                removal.complete(
+                        new Refusal(
+                                Reason.INVALID_CONFIG,
+                                "node %d was removed from its cluster, or replaced by another data directory. To add it again, start it with an empty data directory and empty logs.directories"
+                                        .formatted(rules.self().nodeId())));
             }
         } catch (RefusedException refused) {
-            founded.completeExceptionally(refused);
+            entered.completeExceptionally(refused);
+        } catch (IOException failure) {
+            LOG.debug("Cannot store the members; retrying", failure);
+            entered.completeExceptionally(
+                    new RefusedException(
+                            Reason.STORAGE_FAILED,
+                            "cannot write to the folder cluster in the data directory: "
+                                    + failure));
+        } finally {
+            writing.unlock();
         }
     }
 
-    private synchronized boolean storeMembersIfKnown() {
-        if (!founding) {
-            return false;
-        }
-        // An exception below ends the founding for good.
-        founding = false;
-        Map<Integer, String> members = rules.decide(currentResponses());
-        if (members == null) {
-            founding = true;
-            return false;
-        }
-        try {
-            store.storeMembers(members);
-            return true;
-        } catch (IOException failure) {
-            throw new RefusedException(
-                    Reason.STORAGE_FAILED,
-                    "cannot write the file cluster/members in the data directory: " + failure);
+    private void tryToEnter() throws IOException {
+        // Members that cluster.peers lacks need two polls to make themselves known.
+        boolean mayFound =
+                !responder.isClaimed() && clock.nanoTime() - openedNanos > 2 * POLL_NANOS;
+        FoundingRules.Entrance entrance =
+                rules.decide(node.contents().get().owner(), mayFound, currentResponses());
+        if (entrance != null) {
+            known.enter(entrance.founders(), entrance.roster());
+            LOG.info(
+                    "The members of the cluster are {}",
+                    known.roster().members().stream().map(Member::id).toList());
+            if (!known.isRemoved()) {
+                entered.complete(null);
+            }
         }
     }
 
     private Map<Integer, StatusResponse> currentResponses() {
         Map<Integer, StatusResponse> responses = new TreeMap<>();
-        for (PeerMonitor monitor : monitors) {
+        for (PeerMonitor monitor : monitors.values()) {
             StatusResponse response = monitor.currentResponse();
             if (response != null) {
                 responses.put(monitor.peer().id(), response);
@@ -208,87 +321,39 @@ public final class Members implements AutoCloseable {
         return responses;
     }
 
-    private List<Member> memberList() {
-        Map<Integer, String> ids = store.members();
-        return config.peers().stream()
-                .map(
-                        peer ->
-                                new Member(
-                                        peer.id(),
-                                        requireNonNull(ids.get(peer.id())),
-                                        peer.host(),
-                                        peer.port()))
-                .toList();
-    }
-
-    private void logMissingPeers() {
-        if (founded.isDone()) {
-            return;
-        }
-        String missing =
-                peers().stream()
-                        .filter(peer -> !peer.reachable())
-                        .map(peer -> "node " + peer.nodeId() + " (" + peer.problem() + ")")
-                        .collect(joining(", "));
-        if (!missing.isEmpty()) {
-            LOG.warn("All nodes must run to found the cluster; still waiting for {}", missing);
+    private void logWaiting() {
+        String cause = waitingFor();
+        if (cause != null) {
+            LOG.warn(
+                    "Still waiting: {}{}",
+                    cause,
+                    peers().stream()
+                            .filter(peer -> !peer.reachable())
+                            .map(
+                                    peer ->
+                                            "; node "
+                                                    + peer.nodeId()
+                                                    + " is unreachable ("
+                                                    + peer.problem()
+                                                    + ")")
+                            .collect(Collectors.joining()));
         }
     }
 
     /** Stops polling, closes the peer link and joins its thread. */
     @Override
     public void close() {
-        synchronized (this) {
-            founding = false;
-            timers.forEach(Registration::close);
-            timers.clear();
+        writing.lock();
+        try {
+            closed = true;
+        } finally {
+            writing.unlock();
         }
-        monitors.forEach(PeerMonitor::stop);
+        timers.forEach(Registration::close);
+        monitors.values().forEach(PeerMonitor::stop);
         link.close();
-        founded.completeExceptionally(
+        entered.completeExceptionally(
                 new RefusedException(
-                        Reason.SHUTTING_DOWN, "the node stopped before the cluster was founded"));
-    }
-
-    /** Answers status requests on the link's event loop. */
-    private static final class StatusResponder implements PeerLink.Responder {
-        private final FoundingRules self;
-        private final MemberStore store;
-        private final Supplier<NodeReport> reports;
-        private final Clock clock;
-        private boolean loggedFailure;
-
-        StatusResponder(
-                FoundingRules self, MemberStore store, Supplier<NodeReport> reports, Clock clock) {
-            this.self = self;
-            this.store = store;
-            this.reports = reports;
-            this.clock = clock;
-        }
-
-        @Override
-        public byte[] respond(FrameKind kind, byte[] request) {
-            return new StatusResponse(
-                            self.nodeId(),
-                            self.directoryId(),
-                            self.peers(),
-                            store.members(),
-                            clock.wallMillis(),
-                            report())
-                    .encode();
-        }
-
-        /** A failure here must not hide this node's identity from the other nodes. */
-        private @Nullable NodeReport report() {
-            try {
-                return reports.get();
-            } catch (RuntimeException bug) {
-                if (!loggedFailure) {
-                    loggedFailure = true;
-                    LOG.error("Cannot create this node's report for the other nodes", bug);
-                }
-                return null;
-            }
-        }
+                        Reason.SHUTTING_DOWN, "the node stopped before it entered a cluster"));
     }
 }

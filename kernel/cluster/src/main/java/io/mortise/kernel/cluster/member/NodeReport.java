@@ -3,20 +3,23 @@
 package io.mortise.kernel.cluster.member;
 
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.broker.NodeResources;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
- * The state that a node reports to its peers. This package transports it without interpreting it.
+ * The state that a node reports to its peers.
  *
  * @param version the node's release
  * @param role the node's role in the cluster
- * @param term the node's current Raft term
+ * @param term the node's current Raft term, or 0 until a leader has reached it
  * @param appliedIndex the index of the last Raft entry that the node has applied
+ * @param resources the node's process and disks, or null if it has not measured them or runs 0.6.0
  * @param fullDisk a description of the node's full disk, or null if no disk is full
  * @param damage a description of damaged records on the node, or null if none are known
  * @param copy the progress of the node's copy from another one, or null if it does not copy
@@ -25,12 +28,15 @@ import java.util.Set;
  * @param endpoints the addresses at which clients reach the node
  * @param settings the settings that other nodes compare with their own
  * @param ready true if the node is active and ready to serve clients
+ * @param maxFeatureLevel the highest feature level that the node supports
+ * @param plugins the ids of its plugins; empty if it does not report them
  */
 public record NodeReport(
         String version,
-        String role,
+        NodeRole role,
         long term,
         long appliedIndex,
+        @Nullable NodeResources resources,
         @Nullable String fullDisk,
         @Nullable String damage,
         @Nullable String copy,
@@ -38,10 +44,19 @@ public record NodeReport(
         Set<String> engines,
         List<Endpoint> endpoints,
         Map<String, String> settings,
-        boolean ready) {
+        boolean ready,
+        int maxFeatureLevel,
+        Set<String> plugins,
+        ReplicaHealth health,
+        NodeInventory inventory) {
     public NodeReport {
         engines = Set.copyOf(engines);
         endpoints = List.copyOf(endpoints);
         settings = Map.copyOf(settings);
+        // Release 0.6.0 omits these.
+        maxFeatureLevel = Math.max(1, maxFeatureLevel);
+        plugins = Set.copyOf(Objects.requireNonNullElse(plugins, Set.of()));
+        health = Objects.requireNonNullElse(health, ReplicaHealth.GOOD);
+        inventory = Objects.requireNonNullElse(inventory, NodeInventory.UNKNOWN);
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.member;
 
+import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.cluster.peer.FrameKind;
 import io.mortise.kernel.cluster.peer.PeerClient;
 import io.mortise.kernel.cluster.peer.PeerException;
@@ -21,10 +22,13 @@ import java.util.concurrent.TimeUnit;
 final class PeerMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
     private static final long UNREACHABLE_SECONDS = 2;
+    private static final String NEW_DIRECTORY =
+            "it has another data directory, and waits until an active node admits it. That needs a"
+                    + " majority without it, and release 0.7.0 or later on all nodes";
 
     private final Peer peer;
     private final PeerClient client;
-    private final MemberStore store;
+    private final KnownMembers known;
     private final Clock clock;
     private final Runnable onResponse;
 
@@ -36,6 +40,7 @@ final class PeerMonitor {
 
     private long responseNanos;
     private @Nullable NodeReport report;
+    private String reportingDirectory = "";
     private long clockSkewMillis;
 
     /** Why the last poll failed, or null if it succeeded. */
@@ -45,10 +50,11 @@ final class PeerMonitor {
     private @Nullable String loggedError;
 
     /** Creates a monitor that calls {@code onResponse} on the event loop after each response. */
-    PeerMonitor(Peer peer, PeerClient client, MemberStore store, Clock clock, Runnable onResponse) {
+    PeerMonitor(
+            Peer peer, PeerClient client, KnownMembers known, Clock clock, Runnable onResponse) {
         this.peer = peer;
         this.client = client;
-        this.store = store;
+        this.known = known;
         this.clock = clock;
         this.onResponse = onResponse;
     }
@@ -58,11 +64,11 @@ final class PeerMonitor {
     }
 
     /** Sends a request unless one is pending. May block to resolve the host name. */
-    void poll() {
+    void poll(byte[] request) {
         if (beginPoll()) {
             long sentMillis = clock.wallMillis();
             var _ =
-                    client.request(FrameKind.STATUS, new byte[0])
+                    client.request(FrameKind.STATUS, request)
                             .whenComplete((json, error) -> completePoll(sentMillis, json, error));
         }
     }
@@ -84,7 +90,11 @@ final class PeerMonitor {
             return;
         }
         try {
-            recordResponse(StatusResponse.decode(json), sentMillis);
+            StatusResponse received = StatusResponse.decode(json);
+            if (received.roster() != null) {
+                known.learn(received.roster());
+            }
+            recordResponse(received, sentMillis);
             onResponse.run();
         } catch (IOException invalid) {
             LOG.debug("Cannot decode the status of node {}", peer.id(), invalid);
@@ -108,11 +118,14 @@ final class PeerMonitor {
         responseNanos = clock.nanoTime();
         String mismatch = mismatch(received);
         if (mismatch != null) {
-            logError(mismatch);
+            if (!mismatch.equals(NEW_DIRECTORY)) {
+                logError(mismatch);
+            }
             return;
         }
         if (received.report() != null) {
             report = received.report();
+            reportingDirectory = received.directoryId();
         }
         // The peer read its clock between the two local readings. Assuming the midpoint would
         // mistake a slow handshake or a pause for skew.
@@ -129,24 +142,30 @@ final class PeerMonitor {
             return "node %d answers at its address: correct cluster.peers or that node's nodeId"
                     .formatted(received.nodeId());
         }
-        Map<Integer, String> members = store.members();
+        Map<Integer, String> members = known.foundingDirectories();
         if (members.isEmpty()) {
             return null;
         }
         if (!received.members().isEmpty() && !received.members().equals(members)) {
-            return "it belongs to another cluster: correct cluster.peers, or start it with the data"
-                    + " directory that it had in this cluster";
+            return "it belongs to another cluster. After a recovery or a restore, start whichever"
+                    + " node has the earlier data with an empty data directory; otherwise"
+                    + " correct cluster.peers";
         }
-        if (!received.directoryId().equals(members.get(peer.id()))) {
-            return "it has a new data directory, and replacing a disk is not supported yet: start"
-                    + " it with its original data directory";
-        }
-        return null;
+        return isMember(received.directoryId()) ? null : NEW_DIRECTORY;
+    }
+
+    private boolean isMember(String directoryId) {
+        return !known.hasEntered() || known.roster().contains(new MemberId(peer.id(), directoryId));
     }
 
     synchronized PeerStatus status() {
         String problem = problem();
-        return new PeerStatus(peer.id(), problem == null, report, clockSkewMillis, problem);
+        return new PeerStatus(
+                peer.id(),
+                problem == null,
+                isMember(reportingDirectory) ? report : null,
+                clockSkewMillis,
+                problem);
     }
 
     /** Returns the response to the last poll, or null if that poll failed or is too long ago. */
@@ -157,6 +176,7 @@ final class PeerMonitor {
     /** Ends polling and logging, so that closing the link is not reported as a lost peer. */
     synchronized void stop() {
         stopped = true;
+        client.disconnect();
     }
 
     private @Nullable String problem() {

@@ -2,23 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.member;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A node's response to a status request.
  *
- * @param peers the node's setting {@code cluster.peers}, sorted by id
- * @param members the stored directory ids by node id; empty until the node has stored them
+ * @param peers the node's setting {@code cluster.peers}, sorted by id; empty if it has data, so
+ *     that nodes of release 0.6.0 found no cluster with it
+ * @param members the directory ids of the founders by node id; empty until the node has stored them
  * @param wallMillis the node's time when it responded
  * @param report the node's report, or null if it could not create one
+ * @param roster the newest roster that the node knows as a member, or null
+ * @param refusal why this active node does not admit the node that asked, or null
  */
 record StatusResponse(
         int nodeId,
@@ -26,13 +26,15 @@ record StatusResponse(
         List<String> peers,
         Map<Integer, String> members,
         long wallMillis,
-        @Nullable NodeReport report) {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        @Nullable NodeReport report,
+        DirectoryContents contents,
+        @Nullable Roster roster,
+        @Nullable String refusal) {
 
     StatusResponse {
         peers = List.copyOf(peers);
         members = Map.copyOf(members);
+        contents = Objects.requireNonNullElse(contents, DirectoryContents.EMPTY);
         if (!MemberStore.isDirectoryId(directoryId)
                 || !members.values().stream().allMatch(MemberStore::isDirectoryId)) {
             throw new IllegalArgumentException("invalid directory id");
@@ -40,18 +42,6 @@ record StatusResponse(
     }
 
     static StatusResponse decode(byte[] json) throws IOException {
-        StatusResponse response = JSON.readValue(json, StatusResponse.class);
-        if (response == null) {
-            throw new IOException("the response is null");
-        }
-        return response;
-    }
-
-    byte[] encode() {
-        try {
-            return JSON.writeValueAsBytes(this);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return MemberJson.decode(json, StatusResponse.class);
     }
 }

@@ -5,10 +5,10 @@
  * cluster, and the status of the other nodes. The files are described in
  * docs/internals/cluster-formats.md.
  *
- * <p>An identity is durable before another node learns it, a stored member list never changes, and
- * an empty directory never takes the place of a member ({@code PeerIdentityTest}).
+ * <p>An identity is durable before another node learns it, the founders never change, and an empty
+ * directory never votes under a member's id ({@code PeerIdentityTest}).
  *
- * <p>Imports {@code cluster.peer}, {@code config} and {@code directory}.
+ * <p>Imports {@code cluster.group}, {@code cluster.peer}, {@code config} and {@code directory}.
  */
 @NullMarked
 package io.mortise.kernel.cluster.member;

@@ -14,11 +14,16 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -28,19 +33,22 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The private key and self-signed certificate that all nodes of a cluster share. A peer is trusted
- * if it presents exactly this certificate, for which TLS makes it prove that it holds the key. Host
- * names and validity dates are not checked. Immutable.
+ * The private key and self-signed certificate that all nodes of a cluster share. While the key is
+ * replaced, the file has two, and this node presents the first. A peer is trusted if it presents
+ * exactly one of the certificates, for which TLS makes it prove that it holds the key. Host names
+ * and validity dates are not checked. Immutable.
  */
 public final class ClusterKey {
     private static final String ALGORITHM = "EC";
+    private static final Pattern PRIVATE_KEY = Pattern.compile("-----BEGIN (EC )?PRIVATE KEY-----");
+    private static final int FINGERPRINT_BYTES = 8;
 
     private final PrivateKey key;
-    private final X509Certificate certificate;
+    private final List<X509Certificate> certificates;
 
-    private ClusterKey(PrivateKey key, X509Certificate certificate) {
+    private ClusterKey(PrivateKey key, List<X509Certificate> certificates) {
         this.key = key;
-        this.certificate = certificate;
+        this.certificates = certificates;
     }
 
     /**
@@ -51,11 +59,16 @@ public final class ClusterKey {
     public static ClusterKey load(Path file) {
         try {
             String pem = new String(WholeFile.read(file), StandardCharsets.UTF_8);
-            X509Certificate certificate = PemParser.certificates(pem)[0];
+            X509Certificate[] all = PemParser.certificates(pem);
+            X509Certificate certificate = all[0];
+            // A certificate without a key may be an issuer's, which must not be trusted.
+            int keys = (int) PRIVATE_KEY.matcher(pem).results().count();
             if (!certificate.getPublicKey().getAlgorithm().equals(ALGORITHM)) {
                 throw refusal("the file " + file + " does not hold an elliptic-curve key");
             }
-            return new ClusterKey(PemParser.key(pem, certificate, "its certificate"), certificate);
+            return new ClusterKey(
+                    PemParser.key(pem, certificate, "its certificate"),
+                    Stream.of(all).limit(keys).toList());
         } catch (IOException unreadable) {
             throw refusal(String.valueOf(unreadable.getMessage()));
         } catch (IllegalArgumentException invalid) {
@@ -77,9 +90,26 @@ public final class ClusterKey {
         return new SingleCredential();
     }
 
-    /** Returns an {@link X509ExtendedTrustManager} that trusts only this key's certificate. */
+    /** Returns an {@link X509ExtendedTrustManager} that trusts only this file's certificates. */
     public TrustManager trustManager() {
         return new PinnedTrust();
+    }
+
+    /** Returns the beginning of each certificate's SHA-256, the presented one first. */
+    public List<String> fingerprints() {
+        return certificates.stream().map(ClusterKey::fingerprint).toList();
+    }
+
+    private static String fingerprint(X509Certificate certificate) {
+        try {
+            return HexFormat.of()
+                    .formatHex(
+                            MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()),
+                            0,
+                            FINGERPRINT_BYTES);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     SSLContext newContext() {
@@ -140,7 +170,7 @@ public final class ClusterKey {
 
         @Override
         public X509Certificate[] getCertificateChain(String alias) {
-            return new X509Certificate[] {certificate};
+            return new X509Certificate[] {certificates.getFirst()};
         }
 
         @Override
@@ -152,7 +182,7 @@ public final class ClusterKey {
     /** JSSE would wrap a plain {@code X509TrustManager} in one that checks the host name. */
     private final class PinnedTrust extends X509ExtendedTrustManager {
         private void check(X509Certificate[] chain) throws CertificateException {
-            if (chain.length == 0 || !chain[0].equals(certificate)) {
+            if (chain.length == 0 || !certificates.contains(chain[0])) {
                 throw new CertificateException("the peer has a different cluster.key");
             }
         }
@@ -195,7 +225,7 @@ public final class ClusterKey {
 
         @Override
         public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[] {certificate};
+            return certificates.toArray(X509Certificate[]::new);
         }
     }
 }

@@ -16,7 +16,13 @@ public enum FrameKind {
     ADMIN(3, 32 << 20),
 
     /** Asks a node for a part of its replica. A response must hold the largest record batch. */
-    COPY(4, 128 << 20);
+    COPY(4, 128 << 20),
+
+    /** Asks a node for a part of a plugin's jar, or to fetch and check one. */
+    BUNDLE(5, 2 << 20),
+
+    /** Registers a broker node. After a positive response, the connection is that node's stream. */
+    STREAM(6, FrameKind.SMALL_BYTES);
 
     static final int SMALL_BYTES = 256 * 1024;
 

@@ -4,11 +4,13 @@ package io.mortise.kernel.cluster.peer;
 
 import io.mortise.kernel.listener.TunnelTls;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 
 import javax.net.ssl.SSLContext;
@@ -62,7 +64,8 @@ final class GreetingHandler extends ByteToMessageDecoder {
             throw PeerException.incompatible(mismatch);
         }
         if (tls != null) {
-            context.pipeline().addAfter(context.name(), null, new TunnelTls(engine(tls)));
+            context.pipeline()
+                    .addAfter(context.name(), null, new TunnelTls(engine(tls, context.channel())));
         }
         context.fireUserEventTriggered(GREETED);
         context.pipeline().remove(this);
@@ -82,8 +85,14 @@ final class GreetingHandler extends ByteToMessageDecoder {
                 + ": copy the same key file to every node, and set cluster.key on each";
     }
 
-    private SSLEngine engine(SSLContext context) {
-        SSLEngine engine = context.createSSLEngine();
+    private SSLEngine engine(SSLContext context, Channel channel) {
+        // With the address, a client resumes an earlier session, which needs no signatures. That
+        // matters because each relayed connection has a handshake of its own.
+        SSLEngine engine =
+                client && channel.remoteAddress() instanceof InetSocketAddress peer
+                        ? context.createSSLEngine(
+                                peer.getAddress().getHostAddress(), peer.getPort())
+                        : context.createSSLEngine();
         engine.setEnabledProtocols(new String[] {"TLSv1.3"});
         engine.setUseClientMode(client);
         if (!client) {

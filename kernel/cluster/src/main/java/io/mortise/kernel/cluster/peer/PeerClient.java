@@ -76,6 +76,21 @@ public final class PeerClient {
         }
     }
 
+    /**
+     * Gives up the connection of the last response, or returns null if it has closed. Call it on
+     * the link's event loop.
+     */
+    public @Nullable Channel detach() {
+        Channel channel = connection;
+        connection = null;
+        if (channel == null || !channel.isActive()) {
+            return null;
+        }
+        channel.pipeline().remove(ResponseHandler.class);
+        channel.pipeline().remove(FrameCodec.class);
+        return channel;
+    }
+
     private static PeerException linkClosed() {
         return PeerException.unavailable("this node's peer link is closed");
     }

@@ -14,11 +14,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,12 +29,15 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import javax.net.ssl.SSLContext;
@@ -47,6 +53,7 @@ public final class PeerLink implements AutoCloseable {
     static final int MAX_CONNECTIONS = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+    private static final String IDLE_HANDLER = "idle";
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -64,6 +71,15 @@ public final class PeerLink implements AutoCloseable {
         byte[] respond(FrameKind kind, byte[] request);
     }
 
+    /**
+     * The decision on a {@link FrameKind#STREAM} request.
+     *
+     * @param taker receives the connection, which has no event loop and does not read; null if it
+     *     is refused
+     */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    public record StreamAnswer(byte[] response, @Nullable Consumer<Channel> taker) {}
+
     private final @Nullable SSLContext tls;
     private final Responder responder;
     private final Duration idleTimeout;
@@ -71,6 +87,10 @@ public final class PeerLink implements AutoCloseable {
 
     /** The accepted connections, without those that were handed to plugins. */
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
+
+    private final RelayedConnections relayed = new RelayedConnections();
+
+    private volatile @Nullable String loopbackWarning;
 
     /** Null while this node serves no clients. */
     private volatile @Nullable RelayIntake intake;
@@ -82,8 +102,12 @@ public final class PeerLink implements AutoCloseable {
                     CompletableFuture.failedFuture(
                             new IllegalStateException("nothing handles the request"));
 
-    /** Null until the node has opened its logs. */
-    private volatile @Nullable Function<byte[], CompletionStage<byte[]>> copies;
+    private volatile Function<byte[], CompletionStage<StreamAnswer>> streams =
+            _ -> CompletableFuture.completedFuture(new StreamAnswer(new byte[0], null));
+
+    /** Empty until the node has opened its logs. */
+    private final Map<FrameKind, Function<byte[], CompletionStage<byte[]>>> handlers =
+            new ConcurrentHashMap<>();
 
     private PeerLink(@Nullable ClusterKey key, Responder responder, Duration idleTimeout) {
         this.tls = key == null ? null : key.newContext();
@@ -119,6 +143,11 @@ public final class PeerLink implements AutoCloseable {
         }
     }
 
+    /** Returns a link without a port, which only sends requests. */
+    public static PeerLink outbound(@Nullable ClusterKey key) {
+        return new PeerLink(key, (_, request) -> request, IDLE_TIMEOUT);
+    }
+
     private void bind(String host, int port) {
         var address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
@@ -143,6 +172,19 @@ public final class PeerLink implements AutoCloseable {
             throw bindRefusal(host, port, String.valueOf(bound.cause().getMessage()));
         }
         loop.track(bound.channel());
+        boolean named =
+                NetUtil.createByteArrayFromIpAddressString(host) == null
+                        && !host.equalsIgnoreCase("localhost");
+        if (named && address.getAddress().isLoopbackAddress()) {
+            loopbackWarning =
+                    "this node listens on %s, which other machines cannot reach, because its name %s resolves to that address here. Correct /etc/hosts, or write IP addresses in cluster.peers"
+                            .formatted(address.getAddress().getHostAddress(), host);
+        }
+    }
+
+    /** Returns a warning if this node's name has resolved to a loopback address, or null. */
+    public @Nullable String loopbackWarning() {
+        return loopbackWarning;
     }
 
     private static RefusedException bindRefusal(String host, int port, String cause) {
@@ -172,11 +214,13 @@ public final class PeerLink implements AutoCloseable {
         // The timeout follows the codec, so only a complete frame resets it. It therefore also
         // limits the greeting, the TLS handshake and a frame that arrives byte by byte.
         channel.pipeline()
-                .addLast(
-                        new GreetingHandler(tls, false),
-                        new FrameCodec(),
-                        new ReadTimeoutHandler(idleTimeout.toMillis(), TimeUnit.MILLISECONDS),
-                        new RequestHandler());
+                .addLast(new GreetingHandler(tls, false), new FrameCodec())
+                .addLast(IDLE_HANDLER, newIdleHandler())
+                .addLast(new RequestHandler());
+    }
+
+    private ReadTimeoutHandler newIdleHandler() {
+        return new ReadTimeoutHandler(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Creates a client for another node's link. It connects when it sends its first request. */
@@ -190,8 +234,24 @@ public final class PeerLink implements AutoCloseable {
     }
 
     /** Returns the way to relay connections to a node. May block to resolve the host name. */
-    public RelayTarget relayTarget(int nodeId, String host, int port) {
-        return new PeerRelayTarget(nodeId, new InetSocketAddress(host, port), tls);
+    public RelayTarget relayTarget(int nodeId, String host, int port, Executor background) {
+        return new PeerRelayTarget(
+                nodeId, () -> new InetSocketAddress(host, port), background, tls);
+    }
+
+    public EventLoop eventLoop() {
+        return loop.eventLoop();
+    }
+
+    /**
+     * Sets the handler of broker nodes, which must not block. Until then, they get empty responses.
+     */
+    public void serveStreams(Function<byte[], CompletionStage<StreamAnswer>> handler) {
+        streams = handler;
+    }
+
+    public RelayedConnections relayed() {
+        return relayed;
     }
 
     /** Starts to serve the connections that other nodes relay. */
@@ -209,9 +269,9 @@ public final class PeerLink implements AutoCloseable {
         administration = handler;
     }
 
-    /** Sets the handler of {@link FrameKind#COPY} requests. It must not block. */
-    public void serveCopies(Function<byte[], CompletionStage<byte[]>> handler) {
-        copies = handler;
+    /** Sets the handler of the requests for copies or for bundles. It must not block. */
+    public void serve(FrameKind kind, Function<byte[], CompletionStage<byte[]>> handler) {
+        handlers.put(kind, handler);
     }
 
     /** Closes the port and all connections, and joins the event loop. */
@@ -230,10 +290,13 @@ public final class PeerLink implements AutoCloseable {
             }
             if (request.kind() == FrameKind.RELAY) {
                 relay(context, request.payload(), ADMISSION_RETRIES);
+
+            } else if (request.kind() == FrameKind.STREAM) {
+                stream(context, request.payload());
             } else if (request.kind() == FrameKind.ADMIN) {
                 administer(context, request.payload());
-            } else if (request.kind() == FrameKind.COPY) {
-                copy(context, request.payload());
+            } else if (request.kind() != FrameKind.STATUS) {
+                handle(context, request.kind(), request.payload());
             } else {
                 respond(
                         context,
@@ -263,22 +326,67 @@ public final class PeerLink implements AutoCloseable {
                                     });
         }
 
-        private void copy(ChannelHandlerContext context, byte[] request) {
-            Function<byte[], CompletionStage<byte[]>> handler = copies;
+        private void handle(ChannelHandlerContext context, FrameKind kind, byte[] request) {
+            Function<byte[], CompletionStage<byte[]>> handler = handlers.get(kind);
             if (handler == null) {
                 var _ = context.close();
                 return;
             }
+            // The connection is not idle while its request runs.
+            context.pipeline()
+                    .replace(IDLE_HANDLER, IDLE_HANDLER, new ChannelInboundHandlerAdapter());
             var _ =
                     handler.apply(request)
                             .whenComplete(
                                     (response, failure) -> {
                                         if (failure == null) {
-                                            respond(context, FrameKind.COPY, response, () -> {});
+                                            respond(
+                                                    context,
+                                                    kind,
+                                                    response,
+                                                    () -> watchIdleness(context.channel()));
                                         } else {
                                             exceptionCaught(context, failure);
                                         }
                                     });
+        }
+
+        private void watchIdleness(Channel channel) {
+            if (channel.isOpen()) { // A closed channel has lost its handlers.
+                channel.pipeline().replace(IDLE_HANDLER, IDLE_HANDLER, newIdleHandler());
+            }
+        }
+
+        private void stream(ChannelHandlerContext context, byte[] request) {
+            var _ =
+                    streams.apply(request)
+                            .whenCompleteAsync(
+                                    (answer, failure) -> {
+                                        if (failure == null) {
+                                            respond(
+                                                    context,
+                                                    FrameKind.STREAM,
+                                                    answer.response(),
+                                                    () ->
+                                                            handOver(
+                                                                    context.channel(),
+                                                                    answer.taker()));
+                                        } else {
+                                            exceptionCaught(context, failure);
+                                        }
+                                    },
+                                    context.executor());
+        }
+
+        /** A refused node does not keep one of the link's few connections. */
+        private void handOver(Channel channel, @Nullable Consumer<Channel> taker) {
+            if (taker == null) {
+                var _ = channel.close();
+                return;
+            }
+            channel.config().setAutoRead(false);
+            detach(channel);
+            channel.deregister().addListener(_ -> taker.accept(channel));
         }
 
         private void relay(ChannelHandlerContext context, byte[] header, int retries) {
@@ -320,10 +428,15 @@ public final class PeerLink implements AutoCloseable {
 
         /** The other node sends nothing before it has the response, so the codec holds no bytes. */
         private void handOver(Channel channel, RelayIntake.Admission admission) {
+            detach(channel);
+            relayed.add(admission.relayNodeId(), channel);
+            admission.serve(channel);
+        }
+
+        private void detach(Channel channel) {
             connections.remove(channel);
             channel.pipeline().remove(this).remove(ReadTimeoutHandler.class);
             channel.pipeline().remove(FrameCodec.class);
-            admission.serve(channel);
         }
 
         private void respond(

@@ -16,7 +16,10 @@ import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLContext;
 
@@ -25,13 +28,34 @@ final class PeerRelayTarget implements RelayTarget {
     private static final long TIMEOUT_SECONDS = 5;
 
     private final int nodeId;
-    private final InetSocketAddress address;
+    private final Supplier<InetSocketAddress> resolver;
+    private final Executor background;
+    private final AtomicBoolean resolving = new AtomicBoolean();
     private final @Nullable SSLContext tls;
+    private volatile InetSocketAddress address;
 
-    PeerRelayTarget(int nodeId, InetSocketAddress address, @Nullable SSLContext tls) {
+    /** Resolves the node's address, which may block. */
+    PeerRelayTarget(
+            int nodeId,
+            Supplier<InetSocketAddress> resolver,
+            Executor background,
+            @Nullable SSLContext tls) {
         this.nodeId = nodeId;
-        this.address = address;
+        this.resolver = resolver;
+        this.background = background;
         this.tls = tls;
+        this.address = resolver.get();
+    }
+
+    /** A node that has just moved can be elected while its name still has the old address. */
+    private void resolveAgain() {
+        if (resolving.compareAndSet(false, true)) {
+            background.execute(
+                    () -> {
+                        address = resolver.get();
+                        resolving.set(false);
+                    });
+        }
     }
 
     @Override
@@ -54,7 +78,7 @@ final class PeerRelayTarget implements RelayTarget {
         return "node " + nodeId;
     }
 
-    private static final class Attempt extends SimpleChannelInboundHandler<Frame> {
+    private final class Attempt extends SimpleChannelInboundHandler<Frame> {
         private final Channel channel;
         private final byte[] header;
         private final Future<?> timer;
@@ -117,6 +141,7 @@ final class PeerRelayTarget implements RelayTarget {
                     channel.unsafe().close(channel.voidPromise());
                 }
                 waiting.failed(why, retriable);
+                resolveAgain();
             }
         }
 

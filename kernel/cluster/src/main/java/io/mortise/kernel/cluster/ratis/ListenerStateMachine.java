@@ -5,9 +5,12 @@ package io.mortise.kernel.cluster.ratis;
 
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.group.GroupLog.Position;
+import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.metadata.ratis.SafelyClosingStateMachine;
+import io.mortise.spi.runtime.Clock;
 
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -24,8 +27,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * Passes Ratis' entries and events to a {@link GroupLog.Listener}. The checkpoint appears to Ratis
@@ -48,16 +55,35 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
         }
     }
 
+    /** A force of the entries up to an index. */
+    private record Force(long index, long startNanos) {}
+
     private final GroupLog.Listener listener;
+    private final LogDirectorySync sync;
+    private final ApplyBacklog backlog;
+    private final Clock clock;
     private final @Nullable CheckpointInfo checkpoint;
+
+    /** Ratis also announces configurations that are not committed, so each waits for its entry. */
+    private final Map<Position, Set<MemberId>> announcedVoters = new ConcurrentHashMap<>();
+
     private volatile boolean detached;
+    private volatile Force lastForce = new Force(-1, 0);
     private volatile long leaderTerm = -1;
     private volatile @Nullable RaftLog raftLog;
 
     /** True between the two events that report the leader's first entry, on the applying thread. */
     private boolean becomingLeader;
 
-    ListenerStateMachine(Position applied, GroupLog.Listener listener) {
+    ListenerStateMachine(
+            Position applied,
+            GroupLog.Listener listener,
+            LogDirectorySync sync,
+            ApplyBacklog backlog,
+            Clock clock) {
+        this.sync = sync;
+        this.backlog = backlog;
+        this.clock = clock;
         this.listener = listener;
         this.checkpoint =
                 applied.index() < 0
@@ -73,6 +99,10 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
     /** Stops calling the listener. Ratis applies all committed entries before it closes. */
     void detach() {
         detached = true;
+    }
+
+    boolean hasStarted() {
+        return raftLog != null;
     }
 
     /** Called when the server has started. */
@@ -119,7 +149,44 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
             LockSupport.parkNanos(this, RETRY_NANOS);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        backlog.applied(entry.getIndex());
         return APPLIED;
+    }
+
+    /** Called by Ratis' log writer before it forces the entries up to an index. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        lastForce = new Force(index, clock.nanoTime());
+        try {
+            sync.forceNewSegment();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        sync.truncating();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns how long the current force of the log has taken, or 0 if none is in progress. */
+    long forcingNanos() {
+        Force force = lastForce;
+        RaftLog log = raftLog;
+        return log == null || log.getFlushIndex() >= force.index()
+                ? 0
+                : clock.nanoTime() - force.startNanos();
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
+        announcedVoters.put(
+                new Position(term, index),
+                voters.getPeersList().stream()
+                        .map(it -> MemberId.parse(it.getId().toStringUtf8()))
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     @Override
@@ -130,6 +197,11 @@ final class ListenerStateMachine extends SafelyClosingStateMachine {
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
+        Set<MemberId> voters = announcedVoters.remove(new Position(term, index));
+        if (voters != null && !detached) {
+            listener.votersCommitted(voters);
+        }
+        backlog.applied(index);
         if (becomingLeader && !detached && leaderTerm < 0) {
             leaderTerm = term;
             listener.elected(term);

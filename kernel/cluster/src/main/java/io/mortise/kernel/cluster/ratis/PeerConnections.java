@@ -8,7 +8,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerRpcWithProxy;
 
 /**
  * Drops Ratis' connections to members that do not answer. They have no keepalive, so after a cut in
@@ -55,9 +54,7 @@ final class PeerConnections {
         boolean interrupted = Thread.interrupted();
         Thread.currentThread().interrupt();
         try {
-            ((RaftServerRpcWithProxy<?, ?>) division.getRaftServer().getServerRpc())
-                    .getProxies()
-                    .resetProxy(peer);
+            GuardedTransport.grpc(division.getRaftServer()).getProxies().resetProxy(peer);
         } finally {
             if (!interrupted) {
                 Thread.interrupted();

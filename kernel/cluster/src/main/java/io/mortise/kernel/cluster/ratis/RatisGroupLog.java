@@ -5,15 +5,21 @@ package io.mortise.kernel.cluster.ratis;
 
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.group.LocalLogStatus;
+import io.mortise.kernel.cluster.group.LogGapException;
+import io.mortise.kernel.cluster.group.LogLostException;
+import io.mortise.kernel.cluster.group.MemberId;
+import io.mortise.kernel.cluster.group.Voters;
 import io.mortise.kernel.cluster.member.Member;
 import io.mortise.kernel.cluster.peer.ClusterKey;
-import io.mortise.kernel.config.ClusterConfig;
-import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.Scheduler;
 
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -24,12 +30,10 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -39,22 +43,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The group log of a cluster, on one Ratis server with one group. */
 public final class RatisGroupLog implements GroupLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisGroupLog.class);
-
-    private static final String DIRECTORY = "raft";
 
     private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -64,28 +68,35 @@ public final class RatisGroupLog implements GroupLog {
     /** A follower that receives none of the committed entries for so many timeouts is behind. */
     private static final int STALLED_TIMEOUTS = 30;
 
-    private final DiskFileLayer files;
+    private final FileLayer files;
+    private final Path root;
+    private final Clock clock;
+    private final VoteRestriction votes;
+    private final LeaderLease lease;
     private final TermFile termFile;
-    private final List<Member> members;
+    private final GroupMembers members;
     private final RaftGroupId groupId;
 
-    /** The folder of the log's segments. */
-    private final String folder;
+    private final RaftFolder folder;
 
     private final Segments segments;
     private final long maxBytes;
 
-    private final Member self;
     private final RaftPeerId selfId;
     private final @Nullable ClusterKey key;
     private final int electionTimeoutMillis;
     private final Scheduler scheduler;
     private final ClientId client = ClientId.randomId();
+    private final CacheEviction eviction = new CacheEviction();
     private final AtomicLong calls = new AtomicLong();
     private volatile @Nullable Running running;
     private volatile List<Registration> tasks = List.of();
     private volatile long purgedIndex = -1;
     private volatile boolean skipped;
+    private volatile long sizeInBytes;
+
+    /** Entries below this index are kept for no other member, because one of them is damaged. */
+    private volatile long unreadableBelow;
 
     // Used only by the task that purges.
     private Position measuredCheckpoint = Position.NONE;
@@ -97,150 +108,203 @@ public final class RatisGroupLog implements GroupLog {
 
     private record Running(
             RaftServer server,
+            ServerSockets sockets,
             RaftServer.Division division,
             ListenerStateMachine machine,
-            PeerConnections connections) {}
+            PeerConnections connections,
+            LeaderCommands commands) {}
 
     /**
      * Creates the log without starting it.
      *
      * @param files the folder of the cluster's files
+     * @param root the path of that folder
      * @param key the key for mutual TLS, or null for plain connections
      * @param maxBytes the size up to which the log keeps entries for other members
      */
     public RatisGroupLog(
-            DiskFileLayer files,
-            List<Member> members,
-            int nodeId,
+            FileLayer files,
+            Path root,
+            GroupMembers members,
             @Nullable ClusterKey key,
             int electionTimeoutMillis,
             long maxBytes,
+            Clock clock,
             Scheduler scheduler) {
         this.files = files;
-        this.termFile = new TermFile(files);
-        this.members = List.copyOf(members);
-        this.groupId = groupId(members);
-        this.folder = DIRECTORY + "/" + groupId.getUuid() + "/current";
-        this.segments = new Segments(files, folder);
+        this.root = root;
+        this.clock = clock;
+        this.votes = new VoteRestriction(files);
+        this.lease = new LeaderLease(clock, electionTimeoutMillis);
+        this.members = members;
+        this.groupId = members.groupId();
+        this.folder = new RaftFolder(files, groupId.getUuid());
+        this.termFile = folder.termFile();
+        this.segments = folder.segments();
         this.maxBytes = maxBytes;
-        this.self = members.stream().filter(it -> it.nodeId() == nodeId).findFirst().orElseThrow();
-        this.selfId = RaftPeerId.valueOf(self.raftId());
+        this.selfId = members.selfId();
         this.key = key;
         this.electionTimeoutMillis = electionTimeoutMillis;
         this.scheduler = scheduler;
     }
 
-    /** Derives the id from the founding members, so that Ratis rejects nodes of other clusters. */
-    private static RaftGroupId groupId(List<Member> members) {
-        String ids = members.stream().map(Member::raftId).sorted().collect(Collectors.joining(","));
-        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(ids.getBytes(StandardCharsets.UTF_8)));
-    }
-
     @Override
-    public void skipTo(Position copied) throws IOException {
-        segments.deleteUnlessContinuing(copied);
+    public void skipTo(Position copied) {
         skipped = true;
     }
 
     @Override
-    public void start(Position applied, Listener listener) throws IOException {
+    public void start(Position applied, Set<MemberId> voters, Listener listener)
+            throws IOException {
         ExitUtils.disableSystemExit(); // Ratis would end the process if its port is in use
-        boolean formatted = files.exists(folder + "/raft-meta");
-        if (formatted) {
-            termFile.recoverVote(folder, self.raftId());
-            SegmentInspection.truncateTornEntry(files, folder);
-        } else if (termFile.exists()) {
-            throw new IOException(
-                    "its Raft log in "
-                            + files.root().resolve(DIRECTORY)
-                            + " is missing, and replacing a member is not supported yet");
-        }
-        var machine = new ListenerStateMachine(applied, listener);
+        Set<MemberId> initial = voters.isEmpty() ? members.founders() : voters;
+        boolean formatted = prepare(applied, initial);
+        var sync = new LogDirectorySync(files, folder.path(), segments);
+        var backlog = new ApplyBacklog(applied.index());
+        var machine = new ListenerStateMachine(applied, listener, sync, backlog, clock);
+        var gate =
+                new RequestGate(
+                        groupId,
+                        sync,
+                        backlog,
+                        votes,
+                        lease,
+                        failure -> machine.notifyLogFailed(rootCause(failure), null));
+        var sockets = new ServerSockets();
         RaftServer server = null;
         try {
-            server = newServer(machine, formatted);
+            server =
+                    newServer(
+                            sockets,
+                            machine,
+                            new GuardedTransport.Guards(
+                                    members,
+                                    gate,
+                                    votes,
+                                    lease,
+                                    sync,
+                                    index -> unreadableBelow = index),
+                            initial,
+                            formatted);
             RaftServer.Division division = server.getDivision(groupId);
             running =
                     new Running(
                             server,
+                            sockets,
                             division,
                             machine,
-                            new PeerConnections(division, silenceMillis()));
-            requireEntriesAfter(applied);
+                            new PeerConnections(division, silenceMillis()),
+                            new LeaderCommands(division, members, electionTimeoutMillis));
+
             server.start();
             machine.started(division.getRaftLog());
-            termFile.save(division.getInfo().getCurrentTerm());
-            TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-            if (last != null && last.getIndex() < applied.index()) {
-                throw new IOException(
-                        "its Raft log ends before its checkpoint, and replacing a member is not"
-                                + " supported yet");
+            if (!termFile.exists()) {
+                sync.forceParents();
             }
+            termFile.save(division.getInfo().getCurrentTerm());
+            sizeInBytes = segments.sizeInBytes();
         } catch (IOException | RuntimeException e) {
             running = null;
             machine.detach();
-            if (server != null) {
-                server.close();
-            }
+            close(server, sockets);
             throw e instanceof IOException known
                     ? known
                     : new IOException(
                             "Raft cannot start on "
-                                    + address(self)
+                                    + members.self().address()
                                     + ": "
                                     + PlainFailure.text(rootCause(e)),
                             e);
         }
         tasks =
                 List.of(
-                        scheduler.repeat(this::watch, WATCH_NANOS),
-                        scheduler.repeat(this::saveTerm, 2 * WATCH_NANOS),
-                        scheduler.repeat(
-                                this::dropSilentConnections,
+                        repeat(this::watch, WATCH_NANOS),
+                        repeat(this::updateVoteRestriction, WATCH_NANOS),
+                        repeat(now -> eviction.run(now.division()), WATCH_NANOS),
+                        repeat(this::saveTerm, 2 * WATCH_NANOS),
+                        repeat(_ -> measure(), 25 * WATCH_NANOS),
+                        repeat(
+                                now -> now.connections().dropSilent(),
                                 TimeUnit.MILLISECONDS.toNanos(silenceMillis())));
+    }
+
+    /** Returns false if Ratis must create its files. */
+    private boolean prepare(Position applied, Set<MemberId> voters) throws IOException {
+        boolean formatted = folder.prepare(applied, skipped, members.self().id(), votes);
+        // The data of a single founder is in no entry.
+        if (applied.index() < 0 && (voters.size() == 1 || !voters.contains(members.self().id()))) {
+            throw new LogGapException("it must first copy the cluster's data");
+        }
+        if (votes.isActive()
+                && voters.equals(Set.of(members.self().id()))
+                && !members.otherVoters().isEmpty()) {
+            throw new LogLostException(
+                    "its Raft log may have lost the addition of the other voters");
+        }
+        if (!voters.contains(members.self().id())) {
+            folder.writeVoters(applied, members.peers(voters));
+        }
+        return formatted;
+    }
+
+    /** Repeats a task while the server runs. Each has its own turn, because any may block. */
+    private Registration repeat(Consumer<Running> task, long intervalNanos) {
+        return scheduler.repeat(
+                () -> {
+                    Running now = running;
+                    if (now != null) {
+                        task.accept(now);
+                    }
+                },
+                intervalNanos);
+    }
+
+    private void updateVoteRestriction(Running now) {
+        try {
+            votes.update(
+                    now.division(),
+                    GuardedTransport.grpc(now.server()),
+                    members.peers(members.otherVoters()));
+        } catch (IOException e) {
+            now.machine().notifyLogFailed(e, null);
+        }
     }
 
     private long silenceMillis() {
         return 4L * electionTimeoutMillis;
     }
 
-    private void dropSilentConnections() {
-        Running now = running;
-        if (now != null) {
-            now.connections().dropSilent();
-        }
-    }
-
-    private RaftServer newServer(ListenerStateMachine machine, boolean formatted)
+    private RaftServer newServer(
+            ServerSockets sockets,
+            ListenerStateMachine machine,
+            GuardedTransport.Guards guards,
+            Set<MemberId> voters,
+            boolean formatted)
             throws IOException {
+        RaftProperties properties =
+                RatisProperties.of(
+                        members.self(), root.resolve(RaftFolder.DIRECTORY), electionTimeoutMillis);
         var parameters = new Parameters();
+        GuardedTransport.install(properties, parameters, guards);
+        sockets.install(parameters);
         if (key != null) {
             GrpcConfigKeys.TLS.setConf(
                     parameters, new GrpcTlsConfig(key.keyManager(), key.trustManager(), true));
         }
-        List<RaftPeer> peers =
-                members.stream()
-                        .map(
-                                it ->
-                                        RaftPeer.newBuilder()
-                                                .setId(it.raftId())
-                                                .setAddress(address(it))
-                                                .build())
-                        .toList();
+
         return RaftServer.newBuilder()
                 .setServerId(selfId)
-                .setGroup(RaftGroup.valueOf(groupId, peers))
-                .setProperties(
-                        RatisProperties.of(
-                                self, files.root().resolve(DIRECTORY), electionTimeoutMillis))
+                .setGroup(
+                        RaftGroup.valueOf(
+                                groupId,
+                                voters.contains(members.self().id())
+                                        ? members.peers(voters)
+                                        : List.of()))
+                .setProperties(properties)
                 .setParameters(parameters)
                 .setStateMachine(machine)
                 .setOption(formatted ? StartupOption.RECOVER : StartupOption.FORMAT)
                 .build();
-    }
-
-    private static String address(Member member) {
-        return ClusterConfig.address(member.host(), member.port());
     }
 
     private static Throwable rootCause(Throwable failure) {
@@ -248,24 +312,8 @@ public final class RatisGroupLog implements GroupLog {
         return cause == null ? failure : rootCause(cause);
     }
 
-    /** Checks, by the names of the segments, that the log continues where the checkpoint ends. */
-    private void requireEntriesAfter(Position applied) throws IOException {
-        long first = segments.firstIndex(applied.index() < 0 || skipped ? 0 : Long.MAX_VALUE);
-        if (first > applied.index() + 1) {
-            throw new IOException(
-                    "its Raft log lacks entry "
-                            + (applied.index() + 1)
-                            + ", which follows its checkpoint, and replacing a member is not"
-                            + " supported yet");
-        }
-    }
-
     /** Reports what Ratis does not notify: a closed server, and a leadership that ended at once. */
-    private void watch() {
-        Running now = running;
-        if (now == null) {
-            return;
-        }
+    private void watch(Running now) {
         long leaderTerm = now.machine().leaderTerm();
         DivisionInfo info = now.division().getInfo();
         if (!info.isAlive() || now.server().getLifeCycleState().isClosingOrClosed()) {
@@ -295,11 +343,15 @@ public final class RatisGroupLog implements GroupLog {
         }
     }
 
-    private void saveTerm() {
-        Running now = running;
-        if (now == null) {
-            return;
+    private void measure() {
+        try {
+            sizeInBytes = segments.sizeInBytes();
+        } catch (IOException e) {
+            LOG.debug("Cannot measure the Raft log", e);
         }
+    }
+
+    private void saveTerm(Running now) {
         try {
             termFile.save(now.division().getInfo().getCurrentTerm());
         } catch (IOException e) {
@@ -358,7 +410,11 @@ public final class RatisGroupLog implements GroupLog {
         }
         // The last entry that all members have stays, because a leader sends it as the previous
         // one.
-        long needed = committed.size() < members.size() ? 0 : Collections.min(committed.values());
+        long needed =
+                committed.size() < members.wanted().get().size()
+                        ? 0
+                        : Collections.min(committed.values());
+        needed = Math.max(needed, unreadableBelow);
         long index = Math.min(checkpoint.index(), Math.max(needed, firstIndexWithinLimit)) - 1;
         if (index > purgedIndex && index >= log.getStartIndex()) {
             purgedIndex = index;
@@ -369,89 +425,80 @@ public final class RatisGroupLog implements GroupLog {
     @Override
     public void transferLeadership() {
         Running now = running;
-        if (now == null || !now.division().getInfo().isLeader()) {
-            return;
+        if (now != null && now.division().getInfo().isLeader()) {
+            now.commands().transferLeadership(status().commitIndexes());
         }
-        Map<Integer, Long> committed = status().commitIndexes();
-        List<Integer> responsive =
-                now
-                        .division()
-                        .getInfo()
-                        .getRoleInfoProto()
-                        .getLeaderInfo()
-                        .getFollowerInfoList()
-                        .stream()
-                        .filter(it -> it.getLastRpcElapsedTimeMs() < electionTimeoutMillis)
-                        .sorted(Comparator.comparingLong(it -> it.getLastRpcElapsedTimeMs()))
-                        .map(it -> nodeId(RaftPeerId.valueOf(it.getId().getId())))
-                        .toList();
-        // Among equally current followers, the one that answered last is the most likely to run.
-        Member successor =
-                members.stream()
-                        .filter(it -> responsive.contains(it.nodeId()))
-                        .max(
-                                Comparator.<Member>comparingLong(
-                                                it -> committed.getOrDefault(it.nodeId(), -1L))
-                                        .thenComparingInt(it -> -responsive.indexOf(it.nodeId())))
-                        .orElse(null);
-        if (successor == null) {
-            return;
+    }
+
+    @Override
+    public CompletionStage<Void> changeVoters(Set<MemberId> expected, Set<MemberId> next) {
+        Running now = running;
+        if (now == null) {
+            return CompletableFuture.failedFuture(new IOException("the Raft log is closed"));
         }
-        var request =
-                new TransferLeadershipRequest(
-                        client,
-                        selfId,
-                        groupId,
-                        calls.incrementAndGet(),
-                        RaftPeerId.valueOf(successor.raftId()),
-                        2L * electionTimeoutMillis);
-        String failure;
-        try {
-            RaftClientReply reply = now.server().transferLeadership(request);
-            failure = reply.isSuccess() ? null : String.valueOf(reply.getException());
-        } catch (IOException e) {
-            failure = PlainFailure.text(e);
+        return now.commands()
+                .changeVoters(expected, next)
+                .thenRunAsync(
+                        () -> {
+                            if (!now.commands().sendsToAll(next)) {
+                                now.machine().end("it sends no entries to the new voter");
+                            }
+                        },
+                        scheduler::execute);
+    }
+
+    @Override
+    public Voters voters() {
+        Running now = running;
+        if (now == null || !now.machine().hasStarted()) {
+            return Voters.UNKNOWN;
         }
-        if (failure == null) {
-            LOG.info("Handed the leadership over to node {}", successor.nodeId());
-        } else {
-            LOG.warn(
-                    "Cannot hand the leadership over to node {}, so the other nodes hold an"
-                            + " election: {}",
-                    successor.nodeId(),
-                    failure);
-        }
+        RaftConfiguration voters = now.division().getRaftConf();
+        return new Voters(
+                voters.getCurrentPeers().stream()
+                        .map(it -> GroupMembers.id(it.getId()))
+                        .collect(Collectors.toSet()),
+                voters.getLogEntryIndex(),
+                voters.getPreviousPeers().isEmpty()
+                        && voters.getLogEntryIndex()
+                                <= now.division().getRaftLog().getLastCommittedIndex());
     }
 
     @Override
     public GroupStatus status() {
         Running now = running;
-        if (now == null || !now.division().getInfo().getLifeCycleState().isRunning()) {
+        if (now == null || !now.machine().hasStarted() || !now.division().getInfo().isAlive()) {
             return GroupStatus.UNKNOWN;
         }
         Map<Integer, Long> committed = new HashMap<>();
+        List<MemberId> wanted = members.wanted().get().stream().map(Member::id).toList();
         for (CommitInfoProto info : now.division().getCommitInfos()) {
-            if (info.getCommitIndex() >= 0) {
-                committed.put(
-                        nodeId(RaftPeerId.valueOf(info.getServer().getId())),
-                        info.getCommitIndex());
+            MemberId id = MemberId.parse(info.getServer().getId().toStringUtf8());
+            if (info.getCommitIndex() >= 0 && wanted.contains(id)) {
+                committed.put(id.nodeId(), info.getCommitIndex());
             }
         }
         DivisionInfo info = now.division().getInfo();
+        RaftPeerId leader = info.getLeaderId();
         return new GroupStatus(
-                nodeId(info.getLeaderId()),
+                leader == null ? -1 : GroupMembers.id(leader).nodeId(),
                 info.getCurrentTerm(),
                 Math.max(0, now.division().getRaftLog().getStartIndex()),
                 committed);
     }
 
-    private int nodeId(@Nullable RaftPeerId id) {
-        String raftId = String.valueOf(id);
-        return members.stream()
-                .filter(it -> it.raftId().equals(raftId))
-                .mapToInt(Member::nodeId)
-                .findFirst()
-                .orElse(-1);
+    @Override
+    public LocalLogStatus localStatus() {
+        Running now = running;
+        return now == null
+                ? LocalLogStatus.UNKNOWN
+                : new LocalLogStatus(sizeInBytes, now.machine().forcingNanos(), votes.isActive());
+    }
+
+    @Override
+    public boolean hasLease() {
+        Running now = running;
+        return now != null && lease.isValid(now.division());
     }
 
     @Override
@@ -462,7 +509,15 @@ public final class RatisGroupLog implements GroupLog {
         if (now != null) {
             now.machine().detach();
             now.connections().dropAll();
-            now.server().close();
+            close(now.server(), now.sockets());
+        }
+    }
+
+    private static void close(@Nullable RaftServer server, ServerSockets sockets)
+            throws IOException {
+        try (sockets;
+                server) {
+            sockets.abort();
         }
     }
 }

@@ -33,6 +33,8 @@ final class RatisProperties {
         elections(properties, electionTimeoutMillis);
         log(properties);
         appender(properties, electionTimeoutMillis);
+        // A commit may need a new voter, so that must be close to the leader.
+        RaftServerConfigKeys.setStagingCatchupGap(properties, 64);
         // Checkpoints take the place of snapshots, and proposals are never retried.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, millis(1_000));
@@ -65,6 +67,9 @@ final class RatisProperties {
     private static void log(RaftProperties properties) {
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
+        // Otherwise a follower takes a longer request for a repeated one if both begin with the
+        // same entry, and confirms entries that it has dropped. RequestGate orders the requests.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // Otherwise Ratis writes and forces a further entry for every commit.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, bytes(SEGMENT_BYTES));

@@ -8,6 +8,8 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ final class Segments {
             Pattern.compile("log_(?:inprogress_)?([0-9]+)(?:-([0-9]+))?");
 
     /** A segment, whose last index is -1 while it is open. */
-    private record Segment(String path, long firstIndex, long lastIndex) {}
+    record Segment(String path, long firstIndex, long lastIndex) {}
 
     private final FileLayer files;
     private final String folder;
@@ -32,7 +34,7 @@ final class Segments {
         this.folder = folder;
     }
 
-    private List<Segment> newestFirst() throws IOException {
+    List<Segment> newestFirst() throws IOException {
         List<Segment> found = new ArrayList<>();
         for (String name : files.list(folder)) {
             Matcher parts = NAME.matcher(name);
@@ -51,16 +53,34 @@ final class Segments {
         return all.isEmpty() ? fallback : all.getLast().firstIndex();
     }
 
+    /** Returns the path of the segment to which Ratis appends, or null if there is none. */
+    @Nullable String openSegment() throws IOException {
+        List<Segment> all = newestFirst();
+        return all.isEmpty() || all.getFirst().lastIndex() >= 0 ? null : all.getFirst().path();
+    }
+
+    long sizeInBytes() throws IOException {
+        long bytes = 0;
+        for (Segment segment : newestFirst()) {
+            bytes += size(segment);
+        }
+        return bytes;
+    }
+
+    private long size(Segment segment) throws IOException {
+        try (StorageFile file = files.open(segment.path(), OpenMode.READ)) {
+            return file.size();
+        } catch (NoSuchFileException _) {
+            return 0; // Ratis has renamed or purged it meanwhile.
+        }
+    }
+
     /** Returns the index of the oldest entry within the newest {@code maxBytes} of segments. */
     long firstIndexWithin(long maxBytes) throws IOException {
         long bytes = 0;
         long first = 0;
         for (Segment segment : newestFirst()) {
-            try (StorageFile file = files.open(segment.path(), OpenMode.READ)) {
-                bytes += file.size();
-            } catch (NoSuchFileException _) {
-                // Ratis has renamed or purged it meanwhile.
-            }
+            bytes += size(segment);
             if (bytes > maxBytes) {
                 return first;
             }
@@ -71,7 +91,7 @@ final class Segments {
 
     /** Deletes all segments, unless the log has an entry or begins after it. Ratis must not run. */
     void deleteUnlessContinuing(Position entry) throws IOException {
-        SegmentInspection.truncateTornEntry(files, folder);
+
         List<Segment> all = newestFirst();
         Segment holder =
                 all.stream()
@@ -81,21 +101,32 @@ final class Segments {
         if (holder == null) {
             return;
         }
-        long term =
-                SegmentInspection.termOf(files, holder.path(), entry.index() - holder.firstIndex());
-        if (term == entry.term()) {
-            return;
+        if (SegmentInspection.entries(files, holder.path()).stream()
+                .noneMatch(it -> it.getIndex() == entry.index() && it.getTerm() == entry.term())) {
+            deleteAll();
         }
-        if (term < 0 && holder.lastIndex() >= entry.index()) {
-            throw new IOException(
-                    "its Raft log is damaged in "
-                            + holder.path()
-                            + ", and replacing a member is not supported yet");
-        }
-        // In this order, the segments that a crash leaves fail the same test.
-        for (Segment segment : all) {
+    }
+
+    /** Deletes the newest segment first, so that a crash leaves the beginning of the log. */
+    void deleteAll() throws IOException {
+        delete(newestFirst());
+    }
+
+    /** Deletes segments durably, one after the other. */
+    void delete(List<Segment> doomed) throws IOException {
+        for (Segment segment : doomed) {
             files.delete(segment.path());
             files.forceDirectory(folder);
+        }
+    }
+
+    void forceAll() throws IOException {
+        for (Segment segment : newestFirst()) {
+            try (StorageFile file = files.open(segment.path(), OpenMode.READ)) {
+                file.force();
+            } catch (NoSuchFileException _) {
+                // Ratis has forced and renamed it, or has purged it.
+            }
         }
     }
 }

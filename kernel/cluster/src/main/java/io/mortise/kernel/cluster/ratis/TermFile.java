@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.cluster.ratis;
 
+import io.mortise.kernel.cluster.group.LogLostException;
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
@@ -12,8 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Properties;
 
 /**
  * A recent term of this member, with which it recovers Ratis' own record of its term and vote.
@@ -67,11 +70,19 @@ final class TermFile {
         }
         ByteBuffer body = file.read();
         if (body == null && file.exists()) {
-            throw new IOException(
-                    "it has lost its Raft term, and replacing a member is not supported yet");
+            throw new LogLostException("it has lost its Raft term");
         }
         long term = body == null ? 0 : body.getLong() + MARGIN;
         save(term);
+        writeVote(folder, term, raftId);
+        LOG.warn(
+                "The Raft term was lost, probably at a full disk. This node continues in term {}",
+                term);
+    }
+
+    /** Writes Ratis' record as if this member had voted for itself. */
+    void writeVote(String folder, long term, String raftId) throws IOException {
+        String path = folder + "/raft-meta";
         String text = "term=" + term + "\nvotedFor=" + raftId + "\n";
         String temporary = path + ".tmp";
         files.delete(temporary);
@@ -81,8 +92,20 @@ final class TermFile {
         }
         files.rename(temporary, path);
         files.forceDirectory(folder);
-        LOG.warn(
-                "The Raft term was lost, probably at a full disk. This node continues in term {}",
-                term);
+    }
+
+    /** Returns the term in Ratis' record. Call it after {@link #recoverVote}. */
+    long recordedTerm(String folder) throws IOException {
+        var properties = new Properties();
+        try (StorageFile record = files.open(folder + "/raft-meta", OpenMode.READ)) {
+            properties.load(
+                    new StringReader(
+                            StandardCharsets.UTF_8
+                                    .decode(SegmentInspection.contents(record))
+                                    .toString()));
+            return Long.parseLong(properties.getProperty("term", ""));
+        } catch (IllegalArgumentException e) {
+            throw new LogLostException("its Raft term is damaged");
+        }
     }
 }

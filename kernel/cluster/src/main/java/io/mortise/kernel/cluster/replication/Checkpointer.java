@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.cluster.replication;
 
-import io.mortise.kernel.directory.SmallFile;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
 import io.mortise.kernel.partition.Replicas.Key;
@@ -14,7 +13,6 @@ import io.mortise.spi.runtime.FileLayer;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -25,10 +23,7 @@ import java.util.Map;
  * #advance}.
  */
 final class Checkpointer {
-    private static final int MAGIC = 0x4D434350;
-    private static final int VERSION = 1;
-
-    private final SmallFile file;
+    private final CheckpointFile file;
     private final Replicas replicas;
     private final ReplicationOptions options;
     private final Clock clock;
@@ -40,15 +35,14 @@ final class Checkpointer {
     /** Reads the last checkpoint. Without a readable one, the node needs the group's whole log. */
     Checkpointer(FileLayer files, Replicas replicas, ReplicationOptions options, Clock clock)
             throws IOException {
-        this.file = new SmallFile(files, "", "checkpoint", MAGIC, VERSION);
+        this.file = new CheckpointFile(files);
         this.replicas = replicas;
         this.options = options;
         this.clock = clock;
         // An earlier opening may have renamed the file without forcing that. The group's log is
         // purged up to the checkpoint that is read here, so a power loss must not undo it.
         files.forceDirectory("");
-        ByteBuffer body = file.read();
-        this.written = body == null ? Checkpoint.NONE : Checkpoint.decode(body);
+        this.written = file.read();
         this.notedNanos = clock.nanoTime();
     }
 
@@ -57,25 +51,38 @@ final class Checkpointer {
         return written;
     }
 
-    /** Takes the next step towards a checkpoint, if one is due. May block. */
-    void advance(Progress progress, long appliedBytes) throws IOException {
+    /** Begins a checkpoint, whether or not one is due. */
+    void note(Progress progress, long metadataVersion) {
+        notedNanos = clock.nanoTime();
+        pending = new Checkpoint(progress, metadataVersion, currentRanges(), false);
+    }
+
+    /** Takes the next step towards a checkpoint, if one is due. Returns true if it wrote one. */
+    boolean advance(Progress progress, long metadataVersion, long appliedBytes) throws IOException {
         if (pending == null && isDue(progress, appliedBytes)) {
-            notedNanos = clock.nanoTime();
             notedBytes = appliedBytes;
-            pending = new Checkpoint(progress, currentRanges(), false);
+            note(progress, metadataVersion);
         }
         Checkpoint next = pending;
         if (next != null && isForced(next)) {
-            file.write(next.encode());
+            file.write(next);
             written = next;
             pending = null;
+            return true;
         }
+        return false;
+    }
+
+    /** Called before a copy changes the metadata or a log. May block. */
+    void beginCopy() throws IOException {
+        file.beginCopy();
     }
 
     /** Writes another node's checkpoint, after all logs have been copied up to it. May block. */
     void adopt(Checkpoint other) throws IOException {
-        var copied = new Checkpoint(other.progress(), other.ranges(), true);
-        file.write(copied.encode());
+        var copied =
+                new Checkpoint(other.progress(), other.metadataVersion(), other.ranges(), true);
+        file.write(copied);
         written = copied;
     }
 

@@ -8,7 +8,7 @@ import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
 import io.mortise.kernel.partition.Replicas.Key;
 import io.mortise.kernel.partition.core.Replication.Range;
-import io.mortise.spi.Reason;
+import io.mortise.kernel.partition.lifecycle.CopyWriter;
 import io.mortise.spi.RefusedException;
 
 import org.jspecify.annotations.Nullable;
@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /**
  * Brings this node to the checkpoint of one other node. Not thread-safe.
@@ -28,14 +29,21 @@ import java.util.Locale;
  */
 final class CopyPass implements AutoCloseable {
     private final int sourceId;
-    private final ReplicaCopy.Sources sources;
+    private final UnaryOperator<byte[]> source;
     private final Replicas replicas;
     private final ReplicatedMetadataLog metadata;
     private final ReplicaFaults faults;
     private final Checkpoint checkpoint;
     private final List<Key> keys;
     private final long totalRecords;
+    private int trimmed;
     private int next;
+
+    /**
+     * True if a log may begin at a local start offset that this node's metadata does not have yet.
+     */
+    private boolean needsMetadata;
+
     private @Nullable LogCopy current;
     private long copiedRecords;
     private long bytes;
@@ -44,30 +52,25 @@ final class CopyPass implements AutoCloseable {
     private @Nullable RefusedException damage;
 
     /**
-     * Takes the source's checkpoint and metadata.
+     * Takes the source's metadata.
      *
-     * @param ownIndex the last entry of this node's checkpoint
-     * @throws RefusedException if the source is not available, or its checkpoint is older
+     * @param checkpoint the source's checkpoint
+     * @throws RefusedException if the source is not available
      */
     CopyPass(
             int sourceId,
-            ReplicaCopy.Sources sources,
+            UnaryOperator<byte[]> source,
             Replicas replicas,
             ReplicatedMetadataLog metadata,
             ReplicaFaults faults,
-            long ownIndex)
+            Checkpoint checkpoint)
             throws IOException {
         this.sourceId = sourceId;
-        this.sources = sources;
+        this.source = source;
         this.replicas = replicas;
         this.metadata = metadata;
         this.faults = faults;
-        this.checkpoint =
-                Checkpoint.decode(call(CopyProtocol.request(CopyProtocol.CHECKPOINT)).bytes());
-        if (checkpoint.progress().position().index() < ownIndex) {
-            // This node's Raft log may no longer have the entries in between.
-            throw new RefusedException(Reason.BUSY, "its checkpoint is older than this node's");
-        }
+        this.checkpoint = checkpoint;
         copyMetadata();
         this.keys =
                 replicas.all().stream()
@@ -80,7 +83,7 @@ final class CopyPass implements AutoCloseable {
     }
 
     private Response call(byte[] request) {
-        byte[] response = sources.call(sourceId, request);
+        byte[] response = source.apply(request);
         bytes += response.length;
         return Response.decode(response);
     }
@@ -112,6 +115,16 @@ final class CopyPass implements AutoCloseable {
      *     any other, the step may be repeated
      */
     boolean step() throws IOException {
+        if (trimmed < keys.size()) {
+            trim(keys.get(trimmed));
+            trimmed++;
+            return false;
+        }
+        if (next == keys.size() && needsMetadata) {
+            copyMetadata();
+            needsMetadata = false;
+            return false;
+        }
         if (next == keys.size()) {
             if (damage != null) {
                 throw damage;
@@ -128,6 +141,20 @@ final class CopyPass implements AutoCloseable {
         return false;
     }
 
+    /**
+     * Deletes what the cluster has deleted. All logs shrink before any grows, so that this node
+     * needs no more space than its source.
+     */
+    private void trim(Key key) throws IOException {
+        Replica replica = replicas.find(key);
+        long start = checkpoint.range(key).start();
+        if (replica != null && start > 0) {
+            try (CopyWriter writer = replica.openForCopy()) {
+                writer.deleteBelow(start);
+            }
+        }
+    }
+
     /** Returns true if the pass can continue with the next log. */
     private boolean copy(Key key, Replica replica) throws IOException {
         try {
@@ -137,6 +164,7 @@ final class CopyPass implements AutoCloseable {
             }
             if (log.isRebuilt()) {
                 faults.repaired(key);
+                needsMetadata = true;
             }
         } catch (RefusedException refused) {
             switch (refused.refusal().reason()) {

@@ -40,10 +40,13 @@ final class CopySource {
         this.firstVersion = firstVersion;
     }
 
-    /** Returns the response to a request. May block. */
-    byte[] respond(byte[] request) {
+    /**
+     * Returns the response to a request, which omits damaged records if this is the only voter. May
+     * block.
+     */
+    byte[] respond(byte[] request, boolean onlyVoter) {
         try {
-            return read(ByteBuffer.wrap(request)).encode();
+            return read(ByteBuffer.wrap(request), onlyVoter).encode();
         } catch (RefusedException e) {
             return CopyProtocol.refusal(e.refusal());
         } catch (IOException | IllegalStateException failedOrClosed) {
@@ -53,7 +56,7 @@ final class CopySource {
         }
     }
 
-    private Response read(ByteBuffer request) throws IOException {
+    private Response read(ByteBuffer request, boolean onlyVoter) throws IOException {
         return switch (request.get()) {
             case CopyProtocol.CHECKPOINT ->
                     new Response(firstVersion, 0, ByteBuffer.wrap(checkpointer.written().encode()));
@@ -67,7 +70,11 @@ final class CopySource {
             case CopyProtocol.BATCHES ->
                     response(
                             reader(request)
-                                    .readBatches(request.getLong(), request.getLong(), chunkBytes));
+                                    .readBatches(
+                                            request.getLong(),
+                                            request.getLong(),
+                                            chunkBytes,
+                                            onlyVoter));
             default ->
                     throw new RefusedException(
                             Reason.UNSUPPORTED, "it runs an older release, which lacks a request");

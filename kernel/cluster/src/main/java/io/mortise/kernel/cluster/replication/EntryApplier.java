@@ -4,6 +4,7 @@
 package io.mortise.kernel.cluster.replication;
 
 import io.mortise.kernel.cluster.group.GroupLog.Position;
+import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
 import io.mortise.kernel.partition.Replicas.Key;
@@ -12,6 +13,7 @@ import io.mortise.kernel.partition.core.Replication.Range;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -24,7 +26,8 @@ import java.util.function.Consumer;
  * all skip the same entries, and each applies a prefix of what the leader proposed.
  *
  * <p>Entries after the checkpoint are applied again at each start. The metadata ignores those that
- * it has seen and is therefore never behind the log, so an unknown partition has been deleted.
+ * it has seen. A node whose metadata is behind the checkpoint does not join, so an unknown
+ * partition has been deleted.
  */
 final class EntryApplier implements Operations.Handler {
     enum Outcome {
@@ -36,6 +39,7 @@ final class EntryApplier implements Operations.Handler {
     }
 
     private final Replicas replicas;
+    private final Set<Key> suspended;
     private final Consumer<byte[]> metadata;
     private volatile Progress progress;
     private volatile long appliedBytes;
@@ -43,6 +47,7 @@ final class EntryApplier implements Operations.Handler {
     // Used only by the applying thread.
     private long term;
     private long nextSequence;
+    private Set<MemberId> voters;
 
     /** The parts of a body that spans entries, or null if the last body is complete. */
     private @Nullable ByteBuffer parts;
@@ -53,14 +58,26 @@ final class EntryApplier implements Operations.Handler {
     /**
      * Creates an applier that continues after a checkpoint.
      *
+     * @param suspended the logs whose operations are skipped; see {@link WriteFailures}
      * @param metadata stores and applies a metadata entry, or throws
      */
-    EntryApplier(Replicas replicas, Consumer<byte[]> metadata, Progress checkpointed) {
+    EntryApplier(
+            Replicas replicas,
+            Set<Key> suspended,
+            Consumer<byte[]> metadata,
+            Progress checkpointed) {
         this.replicas = replicas;
+        this.suspended = suspended;
         this.metadata = metadata;
         this.progress = checkpointed;
         this.term = checkpointed.position().term();
         this.nextSequence = checkpointed.nextSequence();
+        this.voters = checkpointed.voters();
+    }
+
+    /** Sets the voters that the progress names from the next entry on. */
+    void votersCommitted(Set<MemberId> committed) {
+        voters = committed;
     }
 
     Progress progress() {
@@ -96,7 +113,7 @@ final class EntryApplier implements Operations.Handler {
             long total = appliedBytes + header.bodyBytes();
             appliedBytes = total;
             long orderStamp = Math.max(progress.orderStamp(), header.orderStamp());
-            progress = new Progress(position, nextSequence + 1, orderStamp);
+            progress = new Progress(position, nextSequence + 1, orderStamp, voters);
         }
         nextSequence++;
         return Outcome.APPLIED;
@@ -125,10 +142,21 @@ final class EntryApplier implements Operations.Handler {
         return true;
     }
 
+    private @Nullable Replica find(Key key) {
+        return suspended.contains(key) ? null : replicas.find(key);
+    }
+
     @Override
     public boolean batches(Key key, ByteBuffer batches) {
-        Replica replica = replicas.find(key);
-        return replica == null || replica.applyBatches(batches);
+        Replica replica = find(key);
+        if (replica == null) {
+            return true;
+        }
+        try {
+            return replica.applyBatches(batches);
+        } catch (IllegalStateException e) {
+            throw new ReplicaMismatchException(replica.id(), String.valueOf(e.getMessage()));
+        }
     }
 
     @Override
@@ -139,13 +167,13 @@ final class EntryApplier implements Operations.Handler {
 
     @Override
     public boolean start(Key key, long offset) {
-        Replica replica = replicas.find(key);
+        Replica replica = find(key);
         return replica == null || replica.applyStart(offset);
     }
 
     @Override
     public boolean thinning(Key key, Range range, long[] needed) {
-        Replica replica = replicas.find(key);
+        Replica replica = find(key);
         return replica == null || replica.applyThinning(range, needed);
     }
 }

@@ -6,6 +6,7 @@ package io.mortise.kernel.cluster.replication;
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.partition.Replica;
 import io.mortise.kernel.partition.Replicas;
+import io.mortise.kernel.runtime.BatchingDelay;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.runtime.Clock;
@@ -23,18 +24,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Turns the leader's sequenced batches and its other operations into entries, for one term. No
- * entry waits to be filled: entries grow because only a few may be in flight. An entry is never
- * proposed twice.
+ * Turns the leader's sequenced batches and its other operations into entries, for one term. An
+ * entry is never proposed twice.
+ *
+ * <p>An entry costs each member about the same CPU however few messages it carries, so the entry
+ * after a small one waits for its commit. A message that finds the log idle does not wait.
  *
  * <p>One dedicated thread calls {@link #run}. A simulation calls {@link #runOnce} instead.
  */
 public final class EntryProposer implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(EntryProposer.class);
+
+    /** The longest time for which the entry after a small one waits for its commit. */
+    private static final long MAX_WAIT_NANOS = 8_000_000;
+
+    /** The interval between the entries of a stream, as a multiple of the time of a commit. */
+    private static final int COMMITS_PER_INTERVAL = 4;
+
+    private static final long MAX_INTERVAL_NANOS = 12_000_000;
+
+    private static final int MIN_STREAM_MESSAGES_PER_SECOND = 500;
 
     /** An operation other than batches, and the stage that completes when it is applied. */
     private record Command(ByteBuffer operation, CompletableFuture<Void> applied) {}
@@ -48,11 +62,16 @@ public final class EntryProposer implements Runnable {
     private final Replicas replicas;
     private final ReplicationOptions options;
     private final Clock clock;
+    private final BatchingDelay delay;
     private final long term;
     private final LongSupplier orderStamp;
     private final Consumer<String> onFailure;
     private final Queue<Command> commands = new ConcurrentLinkedQueue<>();
     private final Queue<ProposedCommand> proposedCommands = new ConcurrentLinkedQueue<>();
+
+    /** When each entry in flight was proposed. The group's log publishes the elements. */
+    private final long[] proposedNanos;
+
     private volatile long proposedEntries;
     private volatile long appliedEntries;
 
@@ -62,12 +81,14 @@ public final class EntryProposer implements Runnable {
     private volatile long progressNanos;
 
     private volatile @Nullable Thread asleep;
+    private volatile @Nullable Thread awaitingCommit;
     private volatile @Nullable RefusedException stopped;
 
     // The body that is being proposed. Used only by the proposing thread.
     private final Queue<ByteBuffer> pieces = new ArrayDeque<>();
     private final List<FetchedBatches> borrowed = new ArrayList<>();
     private int bodyBytes;
+    private int bodyMessages;
     private volatile int unsentBytes;
 
     EntryProposer(
@@ -82,9 +103,12 @@ public final class EntryProposer implements Runnable {
         this.replicas = replicas;
         this.options = options;
         this.clock = clock;
+        this.delay =
+                new BatchingDelay(clock, MAX_INTERVAL_NANOS, 1, MIN_STREAM_MESSAGES_PER_SECOND);
         this.term = term;
         this.orderStamp = orderStamp;
         this.onFailure = onFailure;
+        this.proposedNanos = new long[options.entriesInFlight()];
     }
 
     long term() {
@@ -102,11 +126,19 @@ public final class EntryProposer implements Runnable {
         return command.applied();
     }
 
+    /** Returns the time since an entry in flight was proposed. */
+    long ageNanos(long sequence) {
+        return clock.nanoTime() - proposedNanos[Math.floorMod(sequence, proposedNanos.length)];
+    }
+
     /** Called when this node has applied the entry with the given sequence number. */
     void applied(long sequence) {
         progressNanos = clock.nanoTime();
         appliedEntries = sequence + 1;
-        wake();
+        LockSupport.unpark(awaitingCommit);
+        if (hasUnsent()) {
+            wake();
+        }
         for (ProposedCommand next;
                 (next = proposedCommands.peek()) != null && next.sequence() <= sequence; ) {
             proposedCommands.remove(next);
@@ -155,7 +187,9 @@ public final class EntryProposer implements Runnable {
     @Override
     public void run() {
         while (stopped == null) {
-            if (!runOnce()) {
+            if (runOnce()) {
+                awaitNextEntry();
+            } else {
                 asleep = Thread.currentThread();
                 if (!hasWork() && stopped == null) {
                     LockSupport.park(this);
@@ -164,6 +198,30 @@ public final class EntryProposer implements Runnable {
             }
         }
         releaseBody();
+    }
+
+    /** Lets messages accumulate until the last entry is applied, or longer if they stream in. */
+    private void awaitNextEntry() {
+        boolean streaming = delay.shouldPause(bodyMessages);
+        if (bodyBytes >= options.entryBytes() / 4) {
+            return;
+        }
+        long startNanos = clock.nanoTime();
+        awaitingCommit = Thread.currentThread();
+        parkWhile(() -> appliedEntries < proposedEntries, startNanos + MAX_WAIT_NANOS);
+        awaitingCommit = null;
+        if (streaming && hasUnsent()) {
+            long intervalNanos = COMMITS_PER_INTERVAL * (clock.nanoTime() - startNanos);
+            parkWhile(() -> true, startNanos + Math.min(intervalNanos, MAX_INTERVAL_NANOS));
+        }
+    }
+
+    private void parkWhile(BooleanSupplier condition, long deadlineNanos) {
+        while (condition.getAsBoolean()
+                && stopped == null
+                && deadlineNanos - clock.nanoTime() > 0) {
+            LockSupport.parkNanos(this, deadlineNanos - clock.nanoTime());
+        }
     }
 
     /** Returns true if {@link #runOnce} has work to do. */
@@ -202,6 +260,7 @@ public final class EntryProposer implements Runnable {
         int target = options.entryBytes();
         List<CompletableFuture<Void>> included = new ArrayList<>(0);
         bodyBytes = 0;
+        bodyMessages = 0;
         for (Command next; bodyBytes < target && (next = commands.poll()) != null; ) {
             included.add(next.applied());
             add(next.operation());
@@ -221,6 +280,7 @@ public final class EntryProposer implements Runnable {
             return;
         }
         borrowed.add(batches);
+        bodyMessages += (int) (batches.nextOffset() - batches.baseOffset());
         add(Operations.batchesPrefix(Replicas.Key.of(replica.id()), batches.sizeInBytes()));
         for (FetchedBatches.Part part : batches.parts()) {
             add(((FetchedBatches.Memory) part).bytes().nioBuffer());
@@ -253,8 +313,10 @@ public final class EntryProposer implements Runnable {
                 pieces.remove();
             }
         }
+        long nowNanos = clock.nanoTime();
+        proposedNanos[Math.floorMod(sequence, proposedNanos.length)] = nowNanos;
         if (sequence == appliedEntries) {
-            progressNanos = clock.nanoTime();
+            progressNanos = nowNanos;
         }
         proposedEntries = sequence + 1;
         int remaining = unsentBytes - partBytes;

@@ -76,7 +76,7 @@ final class LogCopy implements AutoCloseable {
 
     /** Returns true if none of the earlier local records remain. */
     boolean isRebuilt() {
-        return rebuilt;
+        return rebuilt || writer.isInMemory();
     }
 
     /**

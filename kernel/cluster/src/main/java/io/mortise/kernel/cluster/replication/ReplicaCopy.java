@@ -32,6 +32,9 @@ public final class ReplicaCopy implements AutoCloseable {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int NO_SOURCE = -1;
 
+    /** The copy makes up for this much of the time that slow steps have lost, such as a force. */
+    private static final long MAX_ARREARS_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** The way to the other nodes. */
     public interface Sources {
         /** Returns the ids of the nodes that may have a complete replica, the best one first. */
@@ -46,6 +49,7 @@ public final class ReplicaCopy implements AutoCloseable {
     }
 
     private final Sources sources;
+    private final StandbyVoter voter;
     private final Replicas replicas;
     private final ReplicatedMetadataLog metadata;
     private final Checkpointer checkpointer;
@@ -69,6 +73,9 @@ public final class ReplicaCopy implements AutoCloseable {
     private long waitingSinceNanos;
     private long reportedNanos;
 
+    /** The time at which the rate allows the bytes that have been copied so far. */
+    private long dueNanos;
+
     /**
      * Creates a copy without starting it.
      *
@@ -76,6 +83,7 @@ public final class ReplicaCopy implements AutoCloseable {
      */
     ReplicaCopy(
             Sources sources,
+            StandbyVoter voter,
             Replicas replicas,
             ReplicatedMetadataLog metadata,
             Checkpointer checkpointer,
@@ -85,6 +93,7 @@ public final class ReplicaCopy implements AutoCloseable {
             Scheduler scheduler,
             Consumer<@Nullable String> outcome) {
         this.sources = sources;
+        this.voter = voter;
         this.replicas = replicas;
         this.metadata = metadata;
         this.checkpointer = checkpointer;
@@ -95,6 +104,7 @@ public final class ReplicaCopy implements AutoCloseable {
         this.outcome = outcome;
         this.waitingSinceNanos = clock.nanoTime();
         this.reportedNanos = waitingSinceNanos;
+        this.dueNanos = waitingSinceNanos;
     }
 
     void start() {
@@ -110,7 +120,7 @@ public final class ReplicaCopy implements AutoCloseable {
         lock.lock();
         try {
             if (!closed) {
-                long delayNanos = stepOrRetry();
+                long delayNanos = Math.max(stepOrRetry(), dueNanos - clock.nanoTime());
                 if (!closed && delayNanos > 0) {
                     scheduler.schedule(this::run, delayNanos);
                 } else if (!closed) {
@@ -135,16 +145,26 @@ public final class ReplicaCopy implements AutoCloseable {
                             + refused.refusal().message();
             progress = (pass == null ? "it" : pass.describe() + ", and") + " is waiting: " + why;
             if (refused.refusal().reason() == Reason.CORRUPT
-                    || clock.nanoTime() - waitingSinceNanos > options.sourceTimeoutNanos()) {
+                    || clock.nanoTime() - waitingSinceNanos > timeoutNanos()) {
                 changeSource(why);
             }
             return RETRY_NANOS;
         }
     }
 
+    /** A source that needs this node's vote must first hold an election and write a checkpoint. */
+    private long timeoutNanos() {
+        return options.sourceTimeoutNanos()
+                + (voter.isVoting()
+                        ? 2 * (options.commitTimeoutNanos() + options.checkpointNanos())
+                        : 0);
+    }
+
     private long step() throws IOException {
-        long startNanos = clock.nanoTime();
-        long bytesBefore = pass == null ? 0 : pass.bytes();
+        long earliestNanos = clock.nanoTime() - (pass == null ? 0 : MAX_ARREARS_NANOS);
+        if (dueNanos - earliestNanos < 0) {
+            dueNanos = earliestNanos;
+        }
         CopyPass running = pass == null ? beginPass() : pass;
         pass = running;
         if (!replicas.isDeleting() && running.step()) {
@@ -156,9 +176,8 @@ public final class ReplicaCopy implements AutoCloseable {
             reportedNanos = nowNanos;
             LOG.info("This node has copied {}", progress);
         }
-        long dueNanos =
-                (running.bytes() - bytesBefore) * 1_000_000_000 / options.copyBytesPerSecond();
-        long delayNanos = Math.max(0, dueNanos - (nowNanos - startNanos));
+
+        long delayNanos = Math.max(0, dueNanos - nowNanos);
         waitingSinceNanos = nowNanos + delayNanos;
         return delayNanos;
     }
@@ -170,8 +189,27 @@ public final class ReplicaCopy implements AutoCloseable {
         if (sourceId == NO_SOURCE) {
             throw new RefusedException(Reason.BUSY, "no node with a complete replica is reachable");
         }
-        long ownIndex = checkpointer.written().progress().position().index();
-        return new CopyPass(sourceId, sources, replicas, metadata, faults, ownIndex);
+        Checkpoint own = checkpointer.written();
+        byte[] response = call(CopyProtocol.request(CopyProtocol.CHECKPOINT));
+        Checkpoint target = Checkpoint.decode(CopyProtocol.Response.decode(response).bytes());
+        if (target.progress().position().index() < own.progress().position().index()) {
+            // This node's Raft log may no longer have the entries in between.
+            voter.start(own);
+            throw new RefusedException(Reason.BUSY, "its checkpoint is older than this node's");
+        }
+        if (target.progress().position().index() < 0 && faults.needsCheckpoint()) {
+            throw new RefusedException(Reason.BUSY, "it has no checkpoint yet");
+        }
+        voter.close();
+        checkpointer.beginCopy();
+        return new CopyPass(sourceId, this::call, replicas, metadata, faults, target);
+    }
+
+    /** Sends a request to the source, and counts the response against the rate. */
+    private byte[] call(byte[] request) {
+        byte[] response = sources.call(sourceId, request);
+        dueNanos += response.length * 1_000_000_000L / options.copyBytesPerSecond();
+        return response;
     }
 
     private int nextSource() {
@@ -230,7 +268,7 @@ public final class ReplicaCopy implements AutoCloseable {
     public void close() throws IOException {
         closed = true;
         lock.lock();
-        try {
+        try (voter) {
             closePass();
         } finally {
             lock.unlock();

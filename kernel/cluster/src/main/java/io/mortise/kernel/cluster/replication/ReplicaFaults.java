@@ -26,13 +26,40 @@ public final class ReplicaFaults {
     private static final long REPAIR_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Map<Replicas.Key, DamagedRange> ranges = new ConcurrentHashMap<>();
+    private volatile @Nullable String divergence;
+    private final WriteFailures writes = new WriteFailures();
     private final AtomicBoolean copyRequested = new AtomicBoolean();
+    private final AtomicBoolean identityRequested = new AtomicBoolean();
+    private volatile boolean needsCheckpoint;
 
     /** When the last repair began, or null if it has left no damage. Guarded by this. */
     private @Nullable Long repairNanos;
 
+    public WriteFailures writes() {
+        return writes;
+    }
+
     void add(DamagedRange range) {
         ranges.merge(Replicas.Key.of(range.log()), range, (a, b) -> a.from() >= b.from() ? a : b);
+    }
+
+    /**
+     * Marks all logs as damaged, because one contradicts the group's log. Its records came in
+     * entries with those of other logs, and a copy would continue these without comparing them.
+     */
+    void diverged(Replicas replicas, String how) {
+        for (Replica replica : replicas.all()) {
+            if (replica.committed().end() > 0) {
+                ranges.put(
+                        Replicas.Key.of(replica.id()), new DamagedRange(replica.id(), 0, -1, ""));
+            }
+        }
+        divergence = how;
+    }
+
+    /** Describes the last log that contradicted the group's, also after its repair, or is null. */
+    public @Nullable String divergence() {
+        return divergence;
     }
 
     /** Returns true if a log has damage at or after an offset. */
@@ -71,7 +98,27 @@ public final class ReplicaFaults {
         return true;
     }
 
-    void requestCopy() {
+    /** Records that the Raft log does not continue this node's checkpoint. */
+    void logHasGap() {
+        needsCheckpoint = true;
+    }
+
+    /** Returns true if a copy is useless unless its source has a checkpoint. */
+    boolean needsCheckpoint() {
+        return needsCheckpoint;
+    }
+
+    /** Has the next opening give up the identity under which this node has lost its Raft log. */
+    public void requestNewIdentity() {
+        identityRequested.set(true);
+    }
+
+    public boolean takeIdentityRequest() {
+        return identityRequested.getAndSet(false);
+    }
+
+    /** Has the next opening leave its logs closed, and copy in place of joining. */
+    public void requestCopy() {
         copyRequested.set(true);
     }
 

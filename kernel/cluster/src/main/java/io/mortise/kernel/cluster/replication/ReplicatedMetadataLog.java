@@ -4,6 +4,8 @@
 package io.mortise.kernel.cluster.replication;
 
 import io.mortise.kernel.metadata.LocalMetadataLog;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataFormatException;
 import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -65,6 +67,18 @@ final class ReplicatedMetadataLog implements MetadataLog {
 
     /** Stores and applies a committed entry, or throws. Blocks. */
     void applyCommitted(byte[] entry) {
+        long base;
+        try {
+            base = Metadata.baseVersion(entry);
+        } catch (MetadataFormatException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+        if (base > version.getAsLong()) {
+            throw new ReplicaMismatchException(
+                    null,
+                    "its metadata has version %d, but the cluster's has %d"
+                            .formatted(version.getAsLong(), base));
+        }
         local.propose(entry).toCompletableFuture().join();
     }
 
@@ -76,6 +90,11 @@ final class ReplicatedMetadataLog implements MetadataLog {
                 throw new IOException("the other node's metadata cannot be applied");
             }
         }
+    }
+
+    @Override
+    public boolean isOfClusterMember() {
+        return true;
     }
 
     @Override

@@ -6,6 +6,9 @@ package io.mortise.kernel.cluster.replication;
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.group.GroupLog.Position;
 import io.mortise.kernel.cluster.group.GroupStatus;
+import io.mortise.kernel.cluster.group.LocalLogStatus;
+import io.mortise.kernel.cluster.group.LogGapException;
+import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.partition.Replica;
@@ -13,6 +16,7 @@ import io.mortise.kernel.partition.Replicas;
 import io.mortise.kernel.partition.Replicas.Key;
 import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.Replication;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -29,14 +33,18 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -56,6 +64,7 @@ import java.util.random.RandomGenerator;
  */
 public final class Replicator implements Replication, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+    private static final long LEASE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** The part that a node plays in its cluster. */
@@ -110,6 +119,7 @@ public final class Replicator implements Replication, AutoCloseable {
     private final CopySource copySource;
     private final ReplicaFaults faults;
     private final boolean copying;
+    private final Set<Key> suspended;
 
     /** Held while a checkpoint is prepared, so that none is written after {@link #close}. */
     private final ReentrantLock checkpointing = new ReentrantLock();
@@ -123,6 +133,8 @@ public final class Replicator implements Replication, AutoCloseable {
     private volatile List<Registration> tasks = List.of();
     private volatile LongSupplier orderStamp = () -> 0;
     private volatile @Nullable String fullDisk;
+    private volatile Map<String, String> fullEngines = Map.of();
+    private volatile LongConsumer commitListener = _ -> {};
     private volatile Runnable damageListener = () -> {};
     private volatile @Nullable ReplicaCopy copy;
 
@@ -159,7 +171,9 @@ public final class Replicator implements Replication, AutoCloseable {
         this.faults = faults;
         this.checkpointer = new Checkpointer(files, replicas, options, clock);
         this.initial = checkpointer.written();
-        this.applier = new EntryApplier(replicas, this::applyMetadata, initial.progress());
+        this.suspended = faults.writes().suspendAtOpening(clock.nanoTime());
+        this.applier =
+                new EntryApplier(replicas, suspended, this::applyMetadata, initial.progress());
         this.metadataLog =
                 new ReplicatedMetadataLog(local, () -> metadata().image().version(), this::submit);
         this.metadata = Metadata.open(metadataLog, scheduler, random);
@@ -189,23 +203,28 @@ public final class Replicator implements Replication, AutoCloseable {
      */
     public void start(GroupLog log) throws IOException {
         group = log;
-        boolean lacksMetadata = !initial.ranges().isEmpty() && metadata.image().version() == 0;
-        String incomplete = lacksMetadata ? "its metadata is missing" : incompleteLog;
+        String incomplete = incompleteness();
         if (incomplete != null) {
             endForCopy(incomplete);
             return;
         }
         for (Replica replica : replicas.all()) {
             String unavailable = replica.unavailable();
-            if (unavailable != null) {
+            // An engine that refuses to create a log does so on every node, and all must still
+            // start.
+            boolean refused = replica.hasFailedToOpen() && checkpointed(replica.id()).end() == 0;
+            if (unavailable != null && !refused && !isSuspended(replica.id())) {
                 throw new IOException(unavailable);
             }
         }
         if (transitionTo(Role.PASSIVE)) {
-            if (initial.copied()) {
-                log.skipTo(initial.progress().position());
+            try {
+                initial.resume(log, new GroupEvents());
+            } catch (LogGapException gap) {
+                faults.logHasGap();
+                endForCopy(String.valueOf(gap.getMessage()));
+                return;
             }
-            log.start(initial.progress().position(), new GroupEvents());
             // Separate tasks, so that a hanging disk does not suspend the timeouts.
             tasks =
                     List.of(
@@ -214,14 +233,48 @@ public final class Replicator implements Replication, AutoCloseable {
         }
     }
 
+    /** Describes what the replica lacks although its checkpoint covers it, or returns null. */
+    private @Nullable String incompleteness() {
+        // A checkpoint of release 0.6.0 has no version, but its partitions imply some metadata.
+        long neededVersion =
+                Math.max(initial.metadataVersion(), initial.ranges().isEmpty() ? 0 : 1);
+        return metadata.image().version() < neededVersion
+                ? "its metadata is missing entries that its checkpoint covers"
+                : incompleteLog;
+    }
+
+    /**
+     * Returns the means to apply entries in place of {@link #start}.
+     *
+     * @throws RefusedException if the replica is incomplete or a log is not open
+     */
+    public OfflineReplay replayOffline() {
+        String incomplete = incompleteness();
+        if (incomplete != null) {
+            throw new RefusedException(
+                    Reason.CORRUPT,
+                    "this node's data is incomplete: "
+                            + incomplete
+                            + ". Recover another node, or restore a backup");
+        }
+        if (replicas.all().stream().anyMatch(it -> it.unavailable() != null)) {
+            throw new RefusedException(
+                    Reason.STORAGE_UNAVAILABLE,
+                    "this node cannot be recovered while logs are unavailable: "
+                            + replicas.describeStall());
+        }
+        return new OfflineReplay(applier, checkpointer, replicas, metadata);
+    }
+
     // Copies.
 
     /** Starts the copy of a node that {@link #isCopying}, in place of {@link #start}. */
-    public void copy(ReplicaCopy.Sources sources) {
+    public void copy(ReplicaCopy.Sources sources, GroupLog log) {
         if (transitionTo(Role.COPYING)) {
             var created =
                     new ReplicaCopy(
                             sources,
+                            new StandbyVoter(log, scheduler),
                             replicas,
                             metadataLog,
                             checkpointer,
@@ -258,9 +311,12 @@ public final class Replicator implements Replication, AutoCloseable {
 
     /** Returns the response to a request of a node that copies this one. May block. */
     public byte[] serveCopy(byte[] request) {
+        GroupLog log = group;
         return copying
                 ? CopyProtocol.refusal(new Refusal(Reason.BUSY, "it is copying logs itself"))
-                : copySource.respond(request);
+                : copySource.respond(
+                        request,
+                        role == Role.ACTIVE && log != null && log.voters().ids().size() == 1);
     }
 
     /** Describes damaged records of this node, or returns null if none are known. */
@@ -268,11 +324,28 @@ public final class Replicator implements Replication, AutoCloseable {
         return faults.describeDamage(replicas);
     }
 
-    /** Makes a passive node leave the group to copy its damaged logs again, if it has any. */
+    /** Names the logs that are {@linkplain #isSuspended suspended}, or returns null. */
+    public @Nullable String suspendedLog() {
+        List<Replica> logs =
+                suspended.stream().map(replicas::find).filter(Objects::nonNull).toList();
+        return switch (logs.size()) {
+            case 0 -> null;
+            case 1 -> logs.getFirst().toString();
+            default -> logs.getFirst() + " and " + (logs.size() - 1) + " more";
+        };
+    }
+
+    /** Makes a passive node reopen to copy its damaged logs or to retry its suspended ones. */
     public void repair() {
+        if (role != Role.PASSIVE) {
+            return;
+        }
         String damage = damage();
-        if (damage != null && role == Role.PASSIVE && faults.tryRepair(clock.nanoTime())) {
+        String unwritable = suspendedLog();
+        if (damage != null && faults.tryRepair(clock.nanoTime())) {
             endForCopy("it repairs " + damage);
+        } else if (unwritable != null && faults.writes().tryRetry(clock.nanoTime())) {
+            failed("it tries again to write " + unwritable);
         }
     }
 
@@ -283,6 +356,11 @@ public final class Replicator implements Replication, AutoCloseable {
     public GroupStatus status() {
         GroupLog log = group;
         return log == null ? GroupStatus.UNKNOWN : log.status();
+    }
+
+    public LocalLogStatus localStatus() {
+        GroupLog log = group;
+        return log == null ? LocalLogStatus.UNKNOWN : log.localStatus();
     }
 
     /** Returns the index of the last entry that this node has applied, or -1. */
@@ -306,6 +384,11 @@ public final class Replicator implements Replication, AutoCloseable {
         return applier.progress().orderStamp();
     }
 
+    /** Sets the listener for the nanoseconds that each of the leader's entries took to commit. */
+    public void onCommit(LongConsumer handler) {
+        commitListener = handler;
+    }
+
     /** Sets the listener for {@link #damaged}, which must call {@link #failed} to stop a leader. */
     public void onDamage(Runnable handler) {
         damageListener = handler;
@@ -314,6 +397,28 @@ public final class Replicator implements Replication, AutoCloseable {
     /** Sets the message with which clients' records are refused, or null if no disk is full. */
     public void reportFullDisk(@Nullable String message) {
         fullDisk = message;
+    }
+
+    /** Sets the messages with which records are refused, by engine. Only the leader calls this. */
+    public void reportFullEngines(Map<String, String> messages) {
+        if (!fullEngines.keySet().containsAll(messages.keySet())) {
+            replicas.all().forEach(Replica::releaseLostRecords);
+        }
+        fullEngines = Map.copyOf(messages);
+    }
+
+    /**
+     * Returns true if no other node can be the leader, and false if this one's leadership has
+     * ended. Blocks while that is unknown, which the group decides within a few election timeouts.
+     */
+    public boolean awaitLease() {
+        for (GroupLog log = group; role == Role.ACTIVE && log != null; ) {
+            if (log.hasLease()) {
+                return true;
+            }
+            LockSupport.parkNanos(this, LEASE_POLL_NANOS);
+        }
+        return false;
     }
 
     /** Returns true unless this node is the leader and has operations that are not committed. */
@@ -388,6 +493,26 @@ public final class Replicator implements Replication, AutoCloseable {
     @Override
     public @Nullable String fullDisk() {
         return fullDisk;
+    }
+
+    @Override
+    public @Nullable String fullEngine(String engine) {
+        return fullEngines.get(engine);
+    }
+
+    @Override
+    public void writeFailed(LogId id) {
+        faults.writes().add(Key.of(id));
+    }
+
+    @Override
+    public boolean isSuspect(LogId id) {
+        return faults.writes().hasFailedBeforeOpening(Key.of(id));
+    }
+
+    @Override
+    public boolean isSuspended(LogId id) {
+        return suspended.contains(Key.of(id));
     }
 
     @Override
@@ -471,15 +596,9 @@ public final class Replicator implements Replication, AutoCloseable {
             storeMetadata(entry);
             unstoredMetadata.remove();
         } catch (RuntimeException e) {
-            failed("its metadata cannot be stored: " + cause(e).getMessage());
+            failed("its metadata cannot be stored: " + Stages.cause(e).getMessage());
             throw e;
         }
-    }
-
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
     }
 
     /** Returns the point up to which all entries are applied and their metadata is stored. */
@@ -510,9 +629,18 @@ public final class Replicator implements Replication, AutoCloseable {
             try {
                 return applyEntry(position, entry.slice(), own);
             } catch (RuntimeException | OutOfMemoryError e) {
-                Throwable cause = cause(e);
+                Throwable cause = Stages.cause(e);
                 LOG.error("Cannot apply entry {} of the cluster's log", position.index(), cause);
-                failed("entry " + position.index() + " cannot be applied: " + cause.getMessage());
+                String why =
+                        "entry " + position.index() + " cannot be applied: " + cause.getMessage();
+                if (own == null && cause instanceof ReplicaMismatchException mismatch) {
+                    if (mismatch.log() != null) {
+                        faults.diverged(replicas, String.valueOf(mismatch.getMessage()));
+                    }
+                    endForCopy(why);
+                } else {
+                    failed(why);
+                }
                 return true;
             }
         }
@@ -529,6 +657,7 @@ public final class Replicator implements Replication, AutoCloseable {
             }
             waitingSinceNanos = null;
             if (own != null && outcome == EntryApplier.Outcome.APPLIED) {
+                commitListener.accept(own.ageNanos(header.sequence()));
                 own.applied(header.sequence());
             } else if (own != null && header.term() == own.term()) {
                 failed("the group lost an entry of this leader");
@@ -543,6 +672,11 @@ public final class Replicator implements Replication, AutoCloseable {
                 threads.accept(created);
                 listener.elected(term);
             }
+        }
+
+        @Override
+        public void votersCommitted(Set<MemberId> voters) {
+            applier.votersCommitted(voters);
         }
 
         @Override
@@ -565,19 +699,12 @@ public final class Replicator implements Replication, AutoCloseable {
         }
         Long since = waitingSinceNanos;
         if (since != null && clock.nanoTime() - since > options.applyTimeoutNanos()) {
-            List<String> causes =
-                    replicas.all().stream()
-                            .map(Replica::unavailable)
-                            .filter(it -> it != null)
-                            .limit(3)
-                            .toList();
+
             failed(
                     "an entry has waited "
                             + seconds(options.applyTimeoutNanos())
                             + " s for the local logs: "
-                            + (causes.isEmpty()
-                                    ? "a disk does not complete its writes"
-                                    : String.join("; ", causes)));
+                            + replicas.describeStall());
         }
     }
 
@@ -590,7 +717,13 @@ public final class Replicator implements Replication, AutoCloseable {
         try {
             GroupLog log = group;
             if (role != Role.ENDED && log != null) {
-                checkpointer.advance(storedProgress(), applier.appliedBytes());
+                if (suspendedLog() == null
+                        && checkpointer.advance(
+                                storedProgress(),
+                                metadata.image().version(),
+                                applier.appliedBytes())) {
+                    faults.writes().clear();
+                }
                 log.purge(checkpointer.written().progress().position());
             }
         } catch (IOException e) {

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -162,7 +163,7 @@ public abstract class GroupLogSuite {
 
         absent.stop();
         try (GroupLog log = newLog(absent.id)) {
-            assertThatThrownBy(() -> log.start(Position.NONE, new Session(absent, log)))
+            assertThatThrownBy(() -> log.start(Position.NONE, Set.of(), new Session(absent, log)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("lacks entry 0");
         }
@@ -353,7 +354,7 @@ public abstract class GroupLogSuite {
                 if (position().equals(copied)) {
                     started.log.skipTo(position());
                 }
-                started.log.start(position(), started);
+                started.log.start(position(), Set.of(), started);
                 session = started;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

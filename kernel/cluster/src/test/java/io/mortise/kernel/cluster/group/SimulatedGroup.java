@@ -10,10 +10,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A Raft group for simulations. It is one list of entries, and a random generator makes the choices
@@ -24,24 +30,27 @@ import java.util.random.RandomGenerator;
 public final class SimulatedGroup {
     private static final int MAX_NOTICE_STEPS = 60;
 
-    /** An entry, whose data is null if it is the one with which a leader begins its term. */
+    /** An entry, whose data is null if it begins a term or changes the voters. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Entry(long term, byte @Nullable [] data) {}
+    private record Entry(long term, byte @Nullable [] data, Set<MemberId> voters) {}
 
     /** The state of a member that survives its restarts. */
     private static final class Member {
         final int nodeId;
+        final MemberId id;
         long firstIndex;
         long commitIndex = -1;
         boolean isolated;
         @Nullable Session session;
 
-        Member(int nodeId) {
+        Member(int nodeId, long disk) {
+            this.id = new MemberId(nodeId, HexFormat.of().toHexDigits(disk));
             this.nodeId = nodeId;
         }
     }
 
     private final long maxLogBytes;
+    private final Set<MemberId> founders;
     private final RandomGenerator random;
     private final List<Member> members = new ArrayList<>();
     private final List<Entry> entries = new ArrayList<>();
@@ -67,8 +76,28 @@ public final class SimulatedGroup {
         this.maxLogBytes = maxLogBytes;
         this.random = random;
         for (int nodeId = 0; nodeId < size; nodeId++) {
-            members.add(new Member(nodeId));
+            members.add(new Member(nodeId, 0));
         }
+        this.founders = members.stream().map(it -> it.id).collect(Collectors.toSet());
+    }
+
+    /** Returns the member that a node's current disk is, or would be. */
+    public MemberId id(int nodeId) {
+        return members.get(nodeId).id;
+    }
+
+    /** Gives a stopped node an empty disk, which is not a voter. */
+    public void emptyDisk(int nodeId) {
+        members.set(nodeId, new Member(nodeId, random.nextLong()));
+    }
+
+    private Set<MemberId> votersAt(long index) {
+        return index < 0 ? founders : entries.get((int) index).voters();
+    }
+
+    /** Returns the latest voters, which may not be committed. */
+    public Set<MemberId> voters() {
+        return votersAt(entries.size() - 1L);
     }
 
     /** Returns a new log of a member, which is not started yet. */
@@ -138,7 +167,13 @@ public final class SimulatedGroup {
     }
 
     private boolean hasMajority() {
-        return connected().size() > members.size() / 2;
+        return Stream.of(voters(), votersAt(commitIndex))
+                .allMatch(
+                        ids ->
+                                connected().stream()
+                                                .filter(it -> ids.contains(it.member.id))
+                                                .count()
+                                        > ids.size() / 2);
     }
 
     private void deposeWithoutMajority() {
@@ -152,7 +187,13 @@ public final class SimulatedGroup {
             return false;
         }
         List<Session> candidates = connected();
-        candidates.removeIf(it -> it.member.equals(resigned));
+        candidates.removeIf(
+                it ->
+                        !voters().contains(it.member.id)
+                                || !votersAt(commitIndex).contains(it.member.id));
+        if (candidates.size() > 1) {
+            candidates.removeIf(it -> it.member.equals(resigned));
+        }
         resigned = null;
         int survivingEnd = random.nextInt((int) commitIndex + 1, entries.size() + 1);
         List<Entry> lost = entries.subList(survivingEnd, entries.size());
@@ -163,7 +204,7 @@ public final class SimulatedGroup {
         }
         lost.clear();
         term += 1 + random.nextInt(2);
-        entries.add(new Entry(term, null));
+        entries.add(new Entry(term, null, voters()));
         Session winner = candidates.get(random.nextInt(candidates.size()));
         winner.wonTerm = term;
         leader = winner;
@@ -180,7 +221,7 @@ public final class SimulatedGroup {
         if (leader == null || lateProposals.isEmpty()) {
             return false;
         }
-        entries.add(new Entry(term, lateProposals.removeFirst()));
+        entries.add(new Entry(term, lateProposals.removeFirst(), voters()));
         return true;
     }
 
@@ -224,7 +265,8 @@ public final class SimulatedGroup {
         }
 
         @Override
-        public void start(Position applied, Listener newListener) throws IOException {
+        public void start(Position applied, Set<MemberId> voters, Listener newListener)
+                throws IOException {
             if (member.session != null) {
                 throw new IllegalStateException("node " + member.nodeId + " has joined already");
             }
@@ -233,6 +275,12 @@ public final class SimulatedGroup {
             }
             if (applied.index() > member.commitIndex) {
                 throw new IOException("its log ends before its checkpoint");
+            }
+            if (applied.index() < 0 && !founders.contains(member.id)) {
+                throw new LogGapException("it must first copy");
+            }
+            if (!votersAt(applied.index()).equals(voters.isEmpty() ? founders : voters)) {
+                throw new IllegalStateException("the checkpoint has the wrong voters " + voters);
             }
             listener = newListener;
             nextIndex = applied.index() + 1;
@@ -253,12 +301,14 @@ public final class SimulatedGroup {
             } else if (lossy && random.nextInt(100) == 0) {
                 droppedProposal = true;
             } else {
-                entries.add(new Entry(term, entry));
+                entries.add(new Entry(term, entry, SimulatedGroup.this.voters()));
             }
         }
 
         boolean replicate() {
-            if (member.isolated || member.commitIndex == commitIndex) {
+            if (member.isolated
+                    || member.commitIndex == commitIndex
+                    || !SimulatedGroup.this.voters().contains(member.id)) {
                 return false;
             }
             if (leader != null && leader.member.firstIndex > member.commitIndex + 1) {
@@ -288,9 +338,12 @@ public final class SimulatedGroup {
                 if (!listener.apply(position, ByteBuffer.wrap(data).asReadOnlyBuffer())) {
                     return false;
                 }
-            } else if (entry.term() == wonTerm && reportedTerm < 0) {
-                reportedTerm = wonTerm;
-                listener.elected(wonTerm);
+            } else {
+                listener.votersCommitted(entry.voters());
+                if (entry.term() == wonTerm && reportedTerm < 0) {
+                    reportedTerm = wonTerm;
+                    listener.elected(wonTerm);
+                }
             }
             nextIndex++;
             return true;
@@ -335,6 +388,27 @@ public final class SimulatedGroup {
         }
 
         @Override
+        public Voters voters() {
+            Set<MemberId> latest = SimulatedGroup.this.voters();
+            return leadsReportedTerm()
+                    ? new Voters(latest, commitIndex, latest.equals(votersAt(commitIndex)))
+                    : Voters.UNKNOWN;
+        }
+
+        @Override
+        public CompletionStage<Void> changeVoters(Set<MemberId> expected, Set<MemberId> next) {
+            if (!voters().settled()
+                    || !voters().ids().equals(expected)
+                    || Math.abs(next.size() - expected.size()) != 1
+                    || !next.contains(member.id)) {
+                throw new IllegalStateException("the change violates the contract");
+            }
+            entries.add(new Entry(term, null, Set.copyOf(next)));
+            deposeWithoutMajority();
+            return CompletableFuture.failedFuture(new IOException("the outcome is not known yet"));
+        }
+
+        @Override
         public void transferLeadership() {
             if (equals(leader)) {
                 resigned = member;
@@ -351,6 +425,16 @@ public final class SimulatedGroup {
             members.forEach(it -> commitIndexes.put(it.nodeId, it.commitIndex));
             int leaderId = leader == null ? -1 : leader.member.nodeId;
             return new GroupStatus(leaderId, term, member.firstIndex, commitIndexes);
+        }
+
+        @Override
+        public LocalLogStatus localStatus() {
+            return LocalLogStatus.UNKNOWN;
+        }
+
+        @Override
+        public boolean hasLease() {
+            return leadsReportedTerm();
         }
 
         @Override

@@ -11,8 +11,10 @@ import static io.mortise.kernel.cluster.member.TestCluster.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.cluster.peer.TestKeys;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 final class PeerIdentityTest {
     private final TestCluster cluster = new TestCluster();
@@ -51,7 +55,7 @@ final class PeerIdentityTest {
         Members second = cluster.open(1, root.resolve("1"));
         awaitReachable(first, 1);
         awaitProblem(first, 2, "refused");
-        assertThat(first.founded().toCompletableFuture()).isNotDone();
+        assertThat(first.entered().toCompletableFuture()).isNotDone();
         Members late = cluster.open(2, root.resolve("2"));
         assertThat(founded(late)).isEqualTo(founded(first)).isEqualTo(founded(second));
     }
@@ -66,12 +70,12 @@ final class PeerIdentityTest {
     @Test
     void restartNeedsNoPeerAndTakesAddressesFromTheConfiguration() throws Exception {
         List<Members> nodes = cluster.found(root);
-        List<String> ids = founded(nodes.getFirst()).stream().map(Member::raftId).toList();
+        List<MemberId> ids = founded(nodes.getFirst()).stream().map(Member::id).toList();
         nodes.forEach(Members::close);
         cluster.peers = freePeers(0, 1, 2);
         Members restarted = cluster.open(1, root.resolve("1"));
-        assertThat(restarted.founded().toCompletableFuture()).isDone();
-        assertThat(founded(restarted)).extracting(Member::raftId).isEqualTo(ids);
+        assertThat(restarted.entered().toCompletableFuture()).isDone();
+        assertThat(founded(restarted)).extracting(Member::id).isEqualTo(ids);
         assertThat(founded(restarted).getFirst().port()).isEqualTo(cluster.peers.getFirst().port());
     }
 
@@ -86,15 +90,27 @@ final class PeerIdentityTest {
     }
 
     @Test
-    void emptyDiskIsRefused() throws Exception {
+    void emptyDiskWaitsUntilARosterNamesIt() throws Exception {
         List<Members> nodes = cluster.found(root);
         nodes.get(2).close();
         Members replaced = cluster.open(2, root.resolve("empty"));
-        assertThatThrownBy(() -> founded(replaced))
-                .hasCauseInstanceOf(RefusedException.class)
-                .hasMessageContainingAll("never votes under an old id", "not supported yet");
+        awaitProblem(nodes.getFirst(), 2, "another data directory");
+        awaitReachable(replaced, 0);
+        assertThat(replaced.waitingFor()).contains("until an active node admits it");
         assertThat(root.resolve("empty/members")).doesNotExist();
-        awaitProblem(nodes.getFirst(), 2, "new data directory");
+
+        KnownMembers first = nodes.getFirst().known();
+        first.learn(first.roster().with(replaced.known().self().with(Membership.REPLACING)));
+
+        assertThat(founded(replaced)).isEqualTo(first.roster().members());
+        assertThat(replaced.known().founders()).isEqualTo(first.founders());
+        awaitReachable(nodes.get(1), 2);
+        replaced.close();
+        Members old = cluster.open(2, root.resolve("2"));
+        assertThat(old.removal().toCompletableFuture().get(60, TimeUnit.SECONDS).message())
+                .contains("replaced by another data directory");
+        old.close();
+        assertThat(cluster.open(2, root.resolve("2")).entered().toCompletableFuture()).isNotDone();
     }
 
     @Test
@@ -104,8 +120,66 @@ final class PeerIdentityTest {
         Members second = cluster.open(2, root.resolve("empty2"));
         awaitReachable(first, 2);
         cluster.open(0, root.resolve("0"));
-        assertThatThrownBy(() -> founded(first)).hasMessageContaining("never votes");
-        assertThatThrownBy(() -> founded(second)).hasMessageContaining("never votes");
+        for (Members empty : List.of(first, second)) {
+            awaitReachable(empty, 0);
+            assertThat(empty.waitingFor()).contains("mortise cluster recover");
+            assertThat(empty.awaitsFounder()).isFalse();
+        }
+    }
+
+    @Test
+    void emptiedFoundersWaitForAMemberThatTheirConfigurationLacks() throws Exception {
+        List<Members> founders = cluster.found(root);
+        var original = cluster.peers;
+        cluster.peers = Stream.concat(original.stream(), freePeers(3).stream()).toList();
+        Members added = cluster.open(3, root.resolve("3"));
+        KnownMembers first = founders.getFirst().known();
+        first.learn(first.roster().with(added.known().self()));
+        founded(added);
+        founders.forEach(Members::close);
+        awaitProblem(added, 0, "refused");
+        cluster.peers = original;
+
+        Members emptied = cluster.open(0, root.resolve("empty"));
+
+        Await.until(
+                "the survivor is known",
+                () ->
+                        String.valueOf(emptied.waitingFor())
+                                .contains("until an active node admits it"));
+    }
+
+    @Test
+    void aSingleNodeIsTheOnlyFounder() throws Exception {
+        Members first = cluster.open(1, root.resolve("1"));
+        cluster.open(2, root.resolve("2"));
+        Await.until("only the founder is missing", first::awaitsFounder);
+        cluster.contents =
+                new DirectoryContents(DirectoryContents.Owner.SINGLE_NODE, "id", null, 1);
+
+        Members founder = cluster.open(0, root.resolve("0"));
+
+        assertThat(founded(first))
+                .extracting(Member::membership)
+                .containsExactly(Membership.VOTER, Membership.JOINING, Membership.JOINING);
+        assertThat(first.known().founders()).containsExactly(founder.known().self().id());
+    }
+
+    @Test
+    void twoSingleNodesAreRefused() throws Exception {
+        cluster.contents =
+                new DirectoryContents(DirectoryContents.Owner.SINGLE_NODE, "id", null, 1);
+        Members first = cluster.open(0, root.resolve("0"));
+        cluster.open(1, root.resolve("1"));
+
+        assertThatThrownBy(() -> founded(first)).hasMessageContaining("both have data");
+    }
+
+    @Test
+    void fourNodesFoundNoCluster() {
+        cluster.peers = freePeers(0, 1, 2, 3);
+
+        assertThatThrownBy(() -> cluster.found(root)).hasMessageContaining("3 or 5 nodes");
     }
 
     @Test
@@ -126,7 +200,7 @@ final class PeerIdentityTest {
         cluster.peers = freePeers(0, 1, 3);
         assertThatThrownBy(() -> cluster.open(0, root.resolve("0")))
                 .isInstanceOf(RefusedException.class)
-                .hasMessageContainingAll("[0, 1, 3]", "[0, 1, 2]", "not supported yet");
+                .hasMessageContainingAll("lacks node 2", "mortise cluster remove 2");
     }
 
     @ParameterizedTest

@@ -131,7 +131,7 @@ final class PeerStatusTest {
             Await.until("each node has logged both peers", () -> logged.size() >= 6);
             Thread.sleep(1_600); // three more polls
             assertThat(logged).hasSize(6).allMatch(line -> line.contains("copy the same key file"));
-            assertThat(first.founded().toCompletableFuture()).isNotDone();
+            assertThat(first.entered().toCompletableFuture()).isNotDone();
         } finally {
             logger.removeHandler(handler);
         }

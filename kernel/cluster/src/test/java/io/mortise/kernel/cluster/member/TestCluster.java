@@ -3,7 +3,6 @@
 package io.mortise.kernel.cluster.member;
 
 import io.mortise.kernel.cluster.peer.ClusterKey;
-import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.runtime.DiskFileLayer;
 import io.mortise.kernel.runtime.SystemClock;
@@ -32,6 +31,7 @@ import java.util.function.Supplier;
 final class TestCluster implements AutoCloseable {
     List<Peer> peers = freePeers(0, 1, 2);
     @Nullable ClusterKey key;
+    DirectoryContents contents = DirectoryContents.EMPTY;
     Clock clock = new SystemClock();
 
     private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("members-test");
@@ -47,9 +47,10 @@ final class TestCluster implements AutoCloseable {
         var endpoint = new Endpoint("mqtt", "node" + nodeId, 1883);
         return new NodeReport(
                 "1.0",
-                "passive",
+                NodeRole.PASSIVE,
                 3,
                 nodeId,
+                null,
                 null,
                 null,
                 null,
@@ -57,7 +58,11 @@ final class TestCluster implements AutoCloseable {
                 Set.of("segment"),
                 List.of(endpoint),
                 Map.of("a", "b"),
-                false);
+                false,
+                1,
+                Set.of(),
+                ReplicaHealth.GOOD,
+                NodeInventory.UNKNOWN);
     }
 
     Members open(int nodeId, Path directory) throws IOException {
@@ -65,18 +70,18 @@ final class TestCluster implements AutoCloseable {
     }
 
     Members open(int nodeId, Path directory, Supplier<NodeReport> report) throws IOException {
-        var config = new ClusterConfig(peers, null, 1_000, 1 << 30, 1 << 20);
-        var files = new DiskFileLayer(directory);
+        KnownMembers known =
+                KnownMembers.open(
+                        peers, nodeId, new DiskFileLayer(directory), SystemRandom.secure());
+        DirectoryContents data = contents;
         Members members =
                 Members.open(
-                        config,
-                        nodeId,
+                        peers,
+                        known,
                         key,
-                        files,
-                        report,
+                        new Members.LocalNode(report, () -> data, 1),
                         scheduler,
-                        clock,
-                        SystemRandom.secure());
+                        clock);
         opened.add(members);
         return members;
     }
@@ -94,7 +99,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     static List<Member> founded(Members node) throws Exception {
-        return node.founded().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        node.entered().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return node.known().roster().members();
     }
 
     static PeerStatus status(Members node, int peerId) {

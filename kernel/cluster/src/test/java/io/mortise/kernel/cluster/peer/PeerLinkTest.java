@@ -105,6 +105,23 @@ final class PeerLinkTest {
     }
 
     @Test
+    void aTlsSessionIsNotResumedAfterTheKeyWasReplaced() throws Exception {
+        ClusterKey key = TestKeys.load(directory, TestKeys.FIRST);
+        PeerLink outbound = echo(FreePorts.next(), key, LONG);
+        try (PeerLink _ = echo(port, key, LONG)) {
+            for (byte i = 0; i < 3; i++) {
+                assertThat(ask(outbound.client(HOST, port, LONG), new byte[] {i}))
+                        .containsExactly(i);
+            }
+        }
+        echo(port, TestKeys.load(directory, TestKeys.SECOND), LONG);
+
+        assertThatThrownBy(() -> ask(outbound.client(HOST, port, LONG), new byte[1]))
+                .hasMessageContaining("cluster.key");
+        assertThat(requests).hasValue(3);
+    }
+
+    @Test
     void refusesAClientWithoutACertificate() throws Exception {
         ClusterKey key = TestKeys.load(directory, TestKeys.FIRST);
         echo(port, key, LONG);

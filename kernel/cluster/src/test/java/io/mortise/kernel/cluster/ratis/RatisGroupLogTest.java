@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.kernel.cluster.group.GroupLog;
 import io.mortise.kernel.cluster.group.GroupLogSuite;
 import io.mortise.kernel.cluster.member.Member;
+import io.mortise.kernel.cluster.member.Membership;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.TestKeys;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -53,18 +56,21 @@ final class RatisGroupLogTest {
      */
     @Test
     void ratisNamesItsEvictionThreadAfterTheMember(@TempDir Path directory) throws IOException {
-        var member = new Member(0, "named", "127.0.0.1", FreePorts.next());
+        var member = new Member(0, "named", "127.0.0.1", FreePorts.next(), Membership.VOTER);
         try (var scheduler = new VirtualThreadScheduler("ratis-test");
                 var log =
                         new RatisGroupLog(
                                 new DiskFileLayer(directory),
-                                List.of(member),
-                                0,
+                                directory,
+                                TestMember.group(List.of(member), 0),
                                 null,
                                 ELECTION_TIMEOUT_MILLIS,
                                 MAX_LOG_BYTES,
+                                new SystemClock(),
                                 scheduler)) {
-            log.start(GroupLog.Position.NONE, new IdleListener());
+            var first = new GroupLog.Position(1, 0);
+            log.skipTo(first);
+            log.start(first, Set.of(), new IdleListener());
 
             assertThat(Thread.getAllStackTraces().keySet())
                     .anyMatch(it -> it.getName().matches("0-named@group-\\w+-cacheEviction.*"));
@@ -92,7 +98,13 @@ final class RatisGroupLogTest {
         private final List<Member> members =
                 IntStream.range(0, SIZE)
                         .mapToObj(
-                                id -> new Member(id, "disk" + id, "127.0.0.1", FreePorts.range(1)))
+                                id ->
+                                        new Member(
+                                                id,
+                                                "disk" + id,
+                                                "127.0.0.1",
+                                                FreePorts.range(1),
+                                                Membership.VOTER))
                         .toList();
 
         private Path root;
@@ -110,7 +122,14 @@ final class RatisGroupLogTest {
         protected final GroupLog newLog(int nodeId) throws IOException {
             var files = new DiskFileLayer(root.resolve(Integer.toString(nodeId)));
             return new RatisGroupLog(
-                    files, members, nodeId, key, ELECTION_TIMEOUT_MILLIS, MAX_LOG_BYTES, scheduler);
+                    files,
+                    files.root(),
+                    TestMember.group(members, nodeId),
+                    key,
+                    ELECTION_TIMEOUT_MILLIS,
+                    MAX_LOG_BYTES,
+                    new SystemClock(),
+                    scheduler);
         }
 
         @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.kernel.cluster.group.GroupLog.Position;
+import io.mortise.kernel.cluster.group.MemberId;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
@@ -14,6 +15,7 @@ import io.mortise.spi.testing.VolatileFileLayer;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 final class CheckpointerTest {
@@ -23,7 +25,9 @@ final class CheckpointerTest {
 
     @Test
     void checkpointThatWasReadSurvivesAPowerLoss() throws IOException {
-        var progress = new Progress(new Position(1, 40), 40, 0);
+        var progress =
+                new Progress(
+                        new Position(1, 40), 40, 0, Set.of(new MemberId(3, "fedcba9876543210")));
         var checkpointer = new Checkpointer(files, open().replicas(), options, clock);
         files.faults(
                 (operation, _) -> {
@@ -31,7 +35,7 @@ final class CheckpointerTest {
                         throw new IOException("Input/output error");
                     }
                 });
-        assertThatThrownBy(() -> checkpointer.advance(progress, options.checkpointBytes()))
+        assertThatThrownBy(() -> checkpointer.advance(progress, 0, options.checkpointBytes()))
                 .isInstanceOf(IOException.class);
         files.killProcess();
         assertThat(open().checkpointIndex()).isEqualTo(40);

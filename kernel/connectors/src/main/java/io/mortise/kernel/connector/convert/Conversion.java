@@ -10,6 +10,7 @@ import io.mortise.kernel.connector.settings.SettingsCheck;
 import io.mortise.kernel.connector.transform.MqttFields;
 import io.mortise.kernel.connector.transform.TransformedRecord;
 import io.mortise.kernel.connector.transform.Transforms;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Applies a connector's key format, value format and transforms to records. Not thread-safe. */
 public final class Conversion {
@@ -47,6 +49,9 @@ public final class Conversion {
             try {
                 return by.apply(content);
             } catch (RuntimeException unfit) {
+                if (unfit.getCause() instanceof RetriableException outage) {
+                    throw new FormatUnavailableException(outage);
+                }
                 Stage stage =
                         name.startsWith(KEY_FORMAT) ? Stage.KEY_CONVERTER : Stage.VALUE_CONVERTER;
                 throw new RecordConversionException(stage, name, unfit);
@@ -79,6 +84,20 @@ public final class Conversion {
         List<SettingFault> faults = new ArrayList<>();
         of(settings, formats, random, faults);
         return faults;
+    }
+
+    /** Returns the errors of format settings that are valid only for a sink. */
+    public static List<SettingFault> sourceFaults(Settings settings) {
+        return Stream.of(KEY_FORMAT, VALUE_FORMAT)
+                .filter(it -> Formats.OF_BUNDLE.contains(Formats.nameIn(settings.text(it))))
+                .map(it -> it + ".registry.url")
+                .filter(settings::has)
+                .map(
+                        it ->
+                                new SettingFault(
+                                        it,
+                                        "does not apply to a source: set the schema and schema.id"))
+                .toList();
     }
 
     private static Step step(
@@ -141,6 +160,7 @@ public final class Conversion {
      *
      * @return the converted record, or null if a transform drops it
      * @throws RecordConversionException if a format or transform rejects the record
+     * @throws FormatUnavailableException if the record must be converted again later
      */
     public @Nullable SinkRecord toSink(SinkRecord record) {
         Content newKey = key.toJson(new Content(record.key(), record.headers()));

@@ -104,7 +104,7 @@ public final class SinkConversion {
     }
 
     private static void stop(SinkTask task, RejectedRecord unfit) throws Exception {
-        if (task.flush() == null) {
+        if (task.flush() == null || task.finish() == null) {
             throw new RejectedRecordException(unfit);
         }
         SinkRecord record = unfit.source();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of a connector definition: the common ones that the broker defines for all
@@ -164,7 +165,7 @@ public final class ConnectorSettings {
         boolean asWritten = connector instanceof AsWritten;
         SecretReferences.Resolved resolved = secrets.resolve(given);
         List<Setting> known = of(connector);
-        Redaction redaction = redaction(known, resolved);
+        Redaction redaction = redaction(withFormatSecrets(known), resolved);
         List<Setting> checked = known;
         if (asWritten) {
             checked = new ArrayList<>(ofBroker(connector));
@@ -194,7 +195,7 @@ public final class ConnectorSettings {
         result.faults().stream()
                 .filter(fault -> !isNamed(resolved.faults(), fault.setting()))
                 .forEach(faults::add);
-        for (Setting setting : known) {
+        for (Setting setting : withFormatSecrets(known)) {
             if (setting.secret() && HIDDEN.equals(given.get(setting.name()))) {
                 faults.add(new SettingFault(setting.name(), STARS));
             }
@@ -213,6 +214,10 @@ public final class ConnectorSettings {
      */
     private static boolean isNamed(List<SettingFault> faults, String setting) {
         return faults.stream().anyMatch(fault -> fault.setting().equals(setting));
+    }
+
+    private static List<Setting> withFormatSecrets(List<Setting> known) {
+        return Stream.concat(known.stream(), ConversionSettings.SECRETS.stream()).toList();
     }
 
     private static Redaction redaction(List<Setting> known, SecretReferences.Resolved resolved) {
@@ -235,7 +240,8 @@ public final class ConnectorSettings {
      */
     public static Map<String, String> shown(
             @Nullable Connector connector, Map<String, String> given) {
-        SettingNames names = new SettingNames(connector == null ? List.of() : of(connector));
+        SettingNames names =
+                new SettingNames(connector == null ? List.of() : withFormatSecrets(of(connector)));
         Map<String, String> shown = new TreeMap<>();
         given.forEach(
                 (name, value) -> {

@@ -5,6 +5,7 @@ package io.mortise.kernel.connector.settings;
 import io.mortise.spi.connector.Setting;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The settings for record formats, transforms and predicates. */
 public final class ConversionSettings {
@@ -36,6 +37,17 @@ public final class ConversionSettings {
                     Setting.list(PREDICATES, "names of conditions for transforms")
                             .in(TRANSFORMS_GROUP),
                     below(PREDICATES, "type and settings of each", TRANSFORMS_GROUP));
+
+    /** The secrets among the formats' settings, which are masked even without their plugin. */
+    static final List<Setting> SECRETS =
+            Stream.of(KEY_FORMAT, VALUE_FORMAT)
+                    .map(
+                            it ->
+                                    Setting.text(
+                                                    it + ".registry.password",
+                                                    "the registry's password")
+                                            .hidden())
+                    .toList();
 
     private ConversionSettings() {}
 

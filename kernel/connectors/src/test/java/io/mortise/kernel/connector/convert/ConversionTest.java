@@ -43,7 +43,7 @@ class ConversionTest {
     }
 
     /** Writes nothing down but what it is given; refuses what has the value "no". */
-    private final class Task implements SinkTask {
+    private class Task implements SinkTask {
         @Override
         public Map<SinkPartition, Long> start(List<SinkPartition> partitions) {
             return Map.of();
@@ -113,6 +113,29 @@ class ConversionTest {
                 .hasMessageContaining("value.format text: the data is not valid UTF-8");
         assertThat(put).extracting(SinkRecord::offset).containsExactly(1L);
         assertThat(rejected).isEmpty();
+    }
+
+    @Test
+    void aBufferingSinkWritesTheRecordsBeforeAnInvalidOne() {
+        List<SinkRecord> written = new ArrayList<>();
+        var buffering =
+                new Task() {
+                    @Override
+                    public Map<SinkPartition, Long> flush() {
+                        return Map.of();
+                    }
+
+                    @Override
+                    public @Nullable Map<SinkPartition, Long> finish() {
+                        written.addAll(put);
+                        return null;
+                    }
+                };
+        var strict = new SinkConversion(conversion(Map.of("value.format", "text")), false);
+        List<SinkRecord> records = List.of(record(1, "a"), record(2, new byte[] {-1}));
+        assertThatThrownBy(() -> strict.put(buffering, records, (_, _) -> {}))
+                .isInstanceOf(RejectedRecordException.class);
+        assertThat(written).extracting(SinkRecord::offset).containsExactly(1L);
     }
 
     /** What is kept as a dead letter can be tried again. */

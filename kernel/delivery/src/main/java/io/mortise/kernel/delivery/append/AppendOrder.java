@@ -86,14 +86,30 @@ public final class AppendOrder {
             PartitionOrder.Ticket ticket = tickets.get(i);
             PartitionOrder partition = ticket.partition();
             if (partition.isUnused()) {
-                listeners
-                        .getOrDefault(partition.topic().tenant(), Set.of())
-                        .forEach(listener -> listener.announce(partition));
+                announce(partition);
             }
             ticket.enqueue(stamp);
         }
         issued = (stamp + highestRank + 1) | OrderStamp.RANK_MASK;
         return stamp;
+    }
+
+    /** Tells the listeners that a partition is about to get its first batch. */
+    public synchronized void announce(PartitionOrder partition) {
+        listeners
+                .getOrDefault(partition.topic().tenant(), Set.of())
+                .forEach(listener -> listener.announce(partition));
+    }
+
+    /** Runs a short task while no stamp can be issued, and returns {@link #issued}. */
+    public synchronized long pause(Runnable task) {
+        task.run();
+        return issued;
+    }
+
+    /** Adopts the leader's clock, on a node that issues no stamps. */
+    public synchronized void follow(long issuedByLeader) {
+        issued = issuedByLeader;
     }
 
     /** Registers a listener for the first batch of each of the tenant's new partitions. */

@@ -46,6 +46,9 @@ public final class PartitionOrder {
 
     private volatile long stampedEnd;
 
+    /** On a broker node, the lowest stamp that its mirror does not show yet. */
+    private volatile long pendingAtLeader = NOTHING_PENDING;
+
     PartitionOrder(Topic topic, PartitionKey key) {
         this.topic = topic;
         this.key = key;
@@ -87,10 +90,23 @@ public final class PartitionOrder {
                 first = queued.peek();
                 readersAwaitAppend |= first != null;
             }
-            return first == null ? NOTHING_PENDING : first.stamp;
+            return first == null ? pendingAtLeader : first.stamp;
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Tells readers that a mirror is about to show batches with this stamp or higher ones. */
+    public void expect(long lowestStamp, long end) {
+        pendingAtLeader = Math.min(pendingAtLeader, lowestStamp);
+        stampedEnd = Math.max(stampedEnd, end);
+        readers.forEach(Reader::activate);
+    }
+
+    /** Adopts the leader's first pending stamp, after the mirror has shown the earlier batches. */
+    public void follow(long firstPending) {
+        pendingAtLeader = firstPending;
+        readers.forEach(Reader::requestRun);
     }
 
     /** Removes the batches that are visible or were truncated, and returns the first other one. */

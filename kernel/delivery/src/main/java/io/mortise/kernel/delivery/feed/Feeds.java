@@ -21,8 +21,11 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Manages the feeds of one event loop: one for each partition of every topic that a filter's first
@@ -36,6 +39,10 @@ public final class Feeds implements Topics.TopicListener {
     private final Topics topics;
     private final Map<String, Integer> literal = new HashMap<>();
     private final Map<TopicId, TopicFeeds> byTopic = new HashMap<>();
+
+    /** The topics that have a partition without a feed. */
+    private final Set<TopicFeeds> incomplete = new LinkedHashSet<>();
+
     private @Nullable Registration changes;
     private int wildcards;
     private int filters;
@@ -153,6 +160,7 @@ public final class Feeds implements Topics.TopicListener {
     }
 
     private void close(TopicFeeds of) {
+        incomplete.remove(of);
         partitionCount -= of.feeds.length;
         version++;
         for (Feed feed : of.feeds) {
@@ -198,7 +206,10 @@ public final class Feeds implements Topics.TopicListener {
                 whole &= fill(of, i, of.fromStart || before > 0 && i >= before, late);
             }
         }
-        if (!whole) {
+        if (whole) {
+            incomplete.remove(of);
+        } else {
+            incomplete.add(of);
             retryLater(of);
         }
     }
@@ -282,8 +293,13 @@ public final class Feeds implements Topics.TopicListener {
 
     /** Visits the leaderless partitions of the topics that {@code filter} may match. */
     public void absent(AddressFilter filter, Absent visitor) {
-        for (TopicFeeds of : byTopic.values()) {
-            if (TopicSelection.mayHold(of.topic, filter)) {
+        absent(topic -> TopicSelection.mayHold(topic, filter), visitor);
+    }
+
+    /** Visits the leaderless partitions of the selected topics. */
+    public void absent(Predicate<Topic> selected, Absent visitor) {
+        for (TopicFeeds of : incomplete) {
+            if (selected.test(of.topic)) {
                 for (int i = 0; i < of.feeds.length; i++) {
                     if (of.feeds[i] == null) {
                         visitor.partition(of.topic, new PartitionKey(of.topic.id(), i));

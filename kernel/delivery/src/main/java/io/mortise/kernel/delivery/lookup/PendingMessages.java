@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Counts the messages that are pending for subscribers by reading the logs from their positions.
@@ -51,6 +52,9 @@ public final class PendingMessages {
 
     /** A shared pass reads at most this many records for each subscriber. */
     private static final int SHARED_RECORDS = 256;
+
+    /** The time after which no call waits for the object store any more. */
+    private static final long COLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The pending messages of one subscriber. */
     public abstract static class Query {
@@ -84,6 +88,7 @@ public final class PendingMessages {
 
     private final DeliveryServices services;
     private final BatchWalk walk = new BatchWalk();
+    private final long coldDeadlineNanos;
     private long budgetBytes;
 
     /**
@@ -93,6 +98,7 @@ public final class PendingMessages {
      */
     public PendingMessages(DeliveryServices services, long budgetBytes) {
         this.services = services;
+        this.coldDeadlineNanos = services.clock().nanoTime() + COLD_NANOS;
         this.budgetBytes = budgetBytes;
     }
 
@@ -212,12 +218,20 @@ public final class PendingMessages {
         /** Returns false if the budget was exhausted first. */
         boolean run(long max) {
             while (hasMore() && (only == null || only.count < max)) {
-                if (availableBytes() <= 0) {
+                if (availableBytes() <= 0 || (isCold(order.next()) && coldNanosLeft() == 0)) {
                     return false;
                 }
                 step();
             }
             return true;
+        }
+
+        private boolean isCold(long offset) {
+            return Math.max(offset, partition.logStartOffset()) < partition.localStartOffset();
+        }
+
+        private long coldNanosLeft() {
+            return Math.max(0, coldDeadlineNanos - services.clock().nanoTime());
         }
 
         private long availableBytes() {
@@ -238,7 +252,11 @@ public final class PendingMessages {
                 long next = order.offset();
                 bytes = LogReader.stepBytes(next, selection.next(next + 1, end), bytes);
             }
-            try (FetchedBatches batches = cursor.read(order.next(), bytes)) {
+            try (FetchedBatches batches =
+                    isCold(order.next())
+                            ? cursor.read(
+                                    order.next(), bytes, services.scheduler(), coldNanosLeft())
+                            : cursor.read(order.next(), bytes)) {
                 int cost = Math.max(MIN_READ_COST_BYTES, batches.sizeInBytes());
                 budgetBytes -= cost;
                 if (only != null) {
@@ -259,7 +277,14 @@ public final class PendingMessages {
                 budgetBytes -= INDEXING_COST_BYTES;
                 var indexed = new CompletableFuture<@Nullable Void>();
                 postings.extend(partition, next, () -> indexed.complete(null));
-                indexed.join();
+                // Indexing begins before the offset, which may be in the object store.
+                try (var _ =
+                        isCold(0)
+                                ? services.scheduler()
+                                        .schedule(() -> indexed.complete(null), coldNanosLeft())
+                                : null) {
+                    indexed.join();
+                }
                 wantedOffsets.renew();
             }
             order.doneBelow(wantedOffsets.next(next, end));

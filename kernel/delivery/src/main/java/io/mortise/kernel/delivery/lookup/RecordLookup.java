@@ -5,13 +5,16 @@ package io.mortise.kernel.delivery.lookup;
 
 import io.mortise.kernel.delivery.feed.DeliveryLoop;
 import io.mortise.kernel.delivery.message.BatchWalk;
+import io.mortise.kernel.delivery.message.BatchWalk.BatchAction;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.delivery.read.LogCursor;
+import io.mortise.kernel.record.BatchFormat;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the record at one offset for a session that had it in flight, whether or not the session is
  * still subscribed to its address. Confined to the session's event loop.
  */
-public final class RecordLookup implements LogCursor.Reader {
+public final class RecordLookup implements LogCursor.Reader, BatchWalk.Visitor {
     /** The callback for the result of a lookup. */
     @FunctionalInterface
     public interface Found {
@@ -82,7 +85,7 @@ public final class RecordLookup implements LogCursor.Reader {
     public void loaded(FetchedBatches batches) {
         owner.beginRun();
         try (batches) {
-            owner.walk().walk(batches, source, offset, owner.nowMillis(), this::visit);
+            owner.walk().walk(batches, source, offset, owner.nowMillis(), this);
         }
         owner.endRun();
         if (!over) {
@@ -90,7 +93,14 @@ public final class RecordLookup implements LogCursor.Reader {
         }
     }
 
-    private boolean visit(RecordView record) {
+    /** A record that was delivered is not aborted. */
+    @Override
+    public BatchAction classify(BatchWalk.Source of, ByteBuf batch, int index) {
+        return BatchFormat.control(batch, index) ? BatchAction.PASS : BatchAction.SHOW;
+    }
+
+    @Override
+    public boolean visit(RecordView record) {
         if (record.offset() == offset) {
             tell(record);
         }

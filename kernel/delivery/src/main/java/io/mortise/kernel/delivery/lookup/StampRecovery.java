@@ -51,7 +51,7 @@ public final class StampRecovery {
                                 topic ->
                                         IntStream.range(0, topic.partitionCount())
                                                 .mapToObj(topic::partition))
-                        .filter(log -> log != null && log.highWatermark() > log.logStartOffset())
+                        .filter(log -> log != null && log.highWatermark() > log.localStartOffset())
                         .toList();
         if (logs.stream()
                 .anyMatch(log -> log.maxTimestampMillis() > services.clock().wallMillis())) {

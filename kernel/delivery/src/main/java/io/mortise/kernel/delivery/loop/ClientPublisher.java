@@ -48,7 +48,7 @@ public final class ClientPublisher implements PublishingClient {
 
     /** See {@link io.mortise.spi.broker.Publisher#publish}. */
     public void publish(Message message, @Nullable PublishCallback callback) {
-        context.publisher.publish(this, message, null, callback, null);
+        context.publisher().publish(this, message, null, callback, null);
     }
 
     /** See {@link io.mortise.spi.broker.Publisher#publishAuthorized}. */
@@ -58,7 +58,7 @@ public final class ClientPublisher implements PublishingClient {
             who = new AuthorizedPublishing(this);
             authorized = who;
         }
-        context.publisher.publish(who, message, null, callback, null);
+        context.publisher().publish(who, message, null, callback, null);
     }
 
     /**

@@ -106,15 +106,16 @@ public final class DirectPublisher {
         TenantId tenant = caller.principal.tenant();
         LoopContext context = contexts.acquire(tenant, loop);
         var place = new Place();
-        context.publisher.publish(
-                caller,
-                message,
-                null,
-                refusal -> {
-                    contexts.release(tenant, context);
-                    complete(answer, place, refusal);
-                },
-                place);
+        context.publisher()
+                .publish(
+                        caller,
+                        message,
+                        null,
+                        refusal -> {
+                            contexts.release(tenant, context);
+                            complete(answer, place, refusal);
+                        },
+                        place);
     }
 
     /**

@@ -15,10 +15,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 
 /**
  * The contexts of all event loops that have clients. A context is created for a tenant's first
@@ -31,16 +34,19 @@ public final class LoopContexts {
     private final ByteBufAllocator buffers;
     private final Clock clock;
     private final Records records;
-    private final RetainedSink retained;
-    private final ExactlyOnceGate exactlyOnce;
+    private final @Nullable RetainedSink retained;
+    private final @Nullable ExactlyOnceGate exactlyOnce;
     private final Map<Key, LoopContext> contexts = new ConcurrentHashMap<>();
+    private volatile BiConsumer<TenantId, ByteBuf> unstoredListener = (_, _) -> {};
 
     /**
      * Creates the registry. Retained publishes are passed to {@code retained}, and exactly-once
-     * publishes to {@code exactlyOnce}.
+     * publishes to {@code exactlyOnce}. Without them, the contexts have no publishers.
      */
     public LoopContexts(
-            DeliveryServices services, RetainedSink retained, ExactlyOnceGate exactlyOnce) {
+            DeliveryServices services,
+            @Nullable RetainedSink retained,
+            @Nullable ExactlyOnceGate exactlyOnce) {
         this.loops = new DeliveryLoops(services);
         this.buffers = services.buffers();
         this.clock = services.clock();
@@ -75,12 +81,14 @@ public final class LoopContexts {
         return new LoopContext(
                 turn,
                 loops.delivery(tenant, turn),
-                loops.publisher(
-                        tenant,
-                        turn,
-                        retained,
-                        single -> deliverUnstored(tenant, single),
-                        exactlyOnce));
+                retained == null || exactlyOnce == null
+                        ? null
+                        : loops.publisher(
+                                tenant,
+                                turn,
+                                retained,
+                                single -> deliverUnstored(tenant, single),
+                                exactlyOnce));
     }
 
     /** Reverses {@link #acquire}. Must be called on the context's event loop. */
@@ -88,9 +96,14 @@ public final class LoopContexts {
         context.turn.run();
         context.users--;
         if (context.users == 0) {
-            context.publisher.close();
+            context.close();
             contexts.remove(new Key(tenant, context.turn.loop()), context);
         }
+    }
+
+    /** Drops the context of an event loop that has terminated with clients. Thread-safe. */
+    public void forget(TenantId tenant, Executor loop) {
+        contexts.remove(new Key(tenant, loop));
     }
 
     /**
@@ -100,12 +113,18 @@ public final class LoopContexts {
      *     be modified
      */
     public void deliverUnstored(TenantId tenant, ByteBuf single) {
+        unstoredListener.accept(tenant, single);
         contexts.forEach(
                 (key, context) -> {
                     if (key.tenant().equals(tenant)) {
                         deliverUnstored(key.loop(), context, single);
                     }
                 });
+    }
+
+    /** Sets a listener that gets each message of {@link #deliverUnstored} once, on any thread. */
+    public void onUnstored(BiConsumer<TenantId, ByteBuf> listener) {
+        unstoredListener = listener;
     }
 
     private static void deliverUnstored(Executor loop, LoopContext context, ByteBuf single) {

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.delivery.message;
 
+import io.mortise.kernel.link.Wire;
 import io.mortise.spi.broker.Address;
 import io.netty.buffer.ByteBuf;
 
@@ -59,5 +60,34 @@ public final class RecordCopy {
     /** Returns the approximate heap size of this copy. */
     public int sizeBytes() {
         return 100 + bytes.length;
+    }
+
+    /** Encodes this copy for another node. */
+    public ByteBuf write(ByteBuf out) {
+        Wire.putBytes(
+                Wire.putBytes(out, bytes).writeLong(offset).writeLong(timestampMillis),
+                address.bytes());
+        return out.writeInt(keyLength)
+                .writeBoolean(keyInAddress)
+                .writeInt(valueIndex)
+                .writeInt(valueLength)
+                .writeInt(headersIndex)
+                .writeInt(headerCount)
+                .writeBoolean(brokerBuilt);
+    }
+
+    public static RecordCopy read(ByteBuf in) {
+        return new RecordCopy(
+                Wire.getBytes(in),
+                in.readLong(),
+                in.readLong(),
+                Address.of(Wire.getBytes(in)),
+                in.readInt(),
+                in.readBoolean(),
+                in.readInt(),
+                in.readInt(),
+                in.readInt(),
+                in.readInt(),
+                in.readBoolean());
     }
 }

@@ -71,9 +71,7 @@ final class DelayedAddress {
             return new Refusal(
                     Reason.INVALID_REQUEST, "a message cannot be delayed by more than 366 days");
         }
-        return message.retained()
-                ? new Refusal(Reason.UNSUPPORTED, "a delayed message cannot be retained")
-                : null;
+        return null;
     }
 
     /** Returns the message with its real address and a due time. It shares the payload. */

@@ -4,6 +4,7 @@ package io.mortise.kernel.delivery.publish;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.append.PartitionWriter;
 import io.mortise.kernel.delivery.append.Placement;
@@ -13,6 +14,7 @@ import io.mortise.kernel.delivery.message.MessageHeaders;
 import io.mortise.kernel.record.HeaderCursor;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.HeldMessage;
 import io.mortise.spi.broker.HeldMessage.Property;
 import io.mortise.spi.broker.HeldMessages;
@@ -27,6 +29,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Stores publishes as held messages if their own due time or their topic's delay postpones them.
@@ -41,30 +47,30 @@ public final class DelayedPublishes {
      */
     public static final String EXACTLY_ONCE_OWNER = "sessions";
 
+    private static final long RETRY_NANOS = 10_000_000;
+
     private final HeldMessages held;
+    private final DeliveryServices services;
+    private final RetainedSink retained;
     private final LoopTurn turn;
 
-    DelayedPublishes(HeldMessages held, LoopTurn turn) {
+    DelayedPublishes(
+            HeldMessages held, DeliveryServices services, RetainedSink retained, LoopTurn turn) {
+        this.services = services;
+        this.retained = retained;
         this.held = held;
         this.turn = turn;
     }
 
     /**
-     * Stores a publish as a held message, or refuses it if it is retained.
+     * Stores a publish as a held message.
      *
      * @param headers the encoded headers of the message
      */
     void hold(Placement place, Publish publish, MessageHeaders headers, long nowMillis) {
         PartitionWriter writer = place.writer;
-        if (publish.message().retained()) {
-            // The table of retained messages refers to offsets in the topic's log.
-            var refusal =
-                    new Refusal(
-                            Reason.UNSUPPORTED,
-                            "topic '"
-                                    + writer.topic().name()
-                                    + "' delays its messages, so it does not accept retained"
-                                    + " messages");
+        Refusal refusal = publish.message().retained() ? admitRetained(place) : null;
+        if (refusal != null) {
             turn.execute(() -> publish.refuse(refusal));
             return;
         }
@@ -88,26 +94,98 @@ public final class DelayedPublishes {
                             withDueTime(decode(headers), due),
                             true,
                             HeldMessage.UNDECIDED);
-            held.hold(EXACTLY_ONCE_OWNER, writer.topic(), writer.index(), undecided)
-                    .whenComplete(
-                            (id, failed) ->
-                                    turn.execute(
-                                            () -> {
-                                                if (failed == null) {
-                                                    session.held(id, due);
-                                                    publish.who().resumed();
-                                                } else {
-                                                    completed(publish, failed);
-                                                }
-                                            }));
+            new Write(
+                            publish,
+                            value.length,
+                            () ->
+                                    held.hold(
+                                            EXACTLY_ONCE_OWNER,
+                                            writer.topic(),
+                                            writer.index(),
+                                            undecided),
+                            id -> {
+                                session.held(id, due);
+                                publish.who().resumed();
+                            })
+                    .attempt();
             return;
         }
-        held.hold(
-                        OWNER,
-                        writer.topic(),
-                        writer.index(),
-                        new HeldMessage(key, value, decode(headers), true, due))
-                .whenComplete((_, failed) -> turn.execute(() -> completed(publish, failed)));
+        var message = new HeldMessage(key, value, decode(headers), true, due);
+        new Write(
+                        publish,
+                        value.length,
+                        () -> held.hold(OWNER, writer.topic(), writer.index(), message),
+                        _ -> completed(publish, null))
+                .attempt();
+    }
+
+    private @Nullable Refusal admitRetained(Placement place) {
+        return retained.retainsDelayed()
+                ? retained.admit(place.writer.topic().tenant(), place.address)
+                : new Refusal(
+                        Reason.UNSUPPORTED,
+                        "a delayed message cannot be retained until all nodes are upgraded");
+    }
+
+    /**
+     * The write of one message. While the store is busy, it counts against the memory for frames,
+     * and the client's later requests wait behind it.
+     */
+    private final class Write {
+        private final Publish publish;
+        private final int bytes;
+        private final Supplier<CompletionStage<Long>> store;
+        private final LongConsumer onHeld;
+
+        /** Null unless the message has had to wait. */
+        private @Nullable Registration charge;
+
+        Write(
+                Publish publish,
+                int bytes,
+                Supplier<CompletionStage<Long>> store,
+                LongConsumer onHeld) {
+            this.publish = publish;
+            this.bytes = bytes;
+            this.store = store;
+            this.onHeld = onHeld;
+        }
+
+        void attempt() {
+            CompletableFuture<Long> result = store.get().toCompletableFuture();
+            if (result.isCompletedExceptionally()
+                    && TopicRoutes.refusal(result.exceptionNow()).reason() == Reason.BUSY) {
+                retryLater();
+                return;
+            }
+            var _ =
+                    result.whenComplete(
+                            (id, failed) ->
+                                    turn.execute(
+                                            failed == null
+                                                    ? () -> onHeld.accept(id)
+                                                    : () -> completed(publish, failed)));
+            if (charge != null) {
+                charge.close();
+                publish.who().sequence().release();
+            }
+        }
+
+        private void retryLater() {
+            if (charge == null) {
+                charge = services.memory().charge(bytes);
+                publish.who().sequence().hold();
+            }
+            Registration charged = charge;
+            services.scheduler()
+                    .schedule(
+                            () -> {
+                                if (!turn.execute(this::attempt)) {
+                                    charged.close();
+                                }
+                            },
+                            RETRY_NANOS);
+        }
     }
 
     /** Adds the due time for recovery, and removes the header that only a topic's log needs. */

@@ -35,7 +35,7 @@ public final class PublishRules {
     /**
      * The prefix under which Mosquitto bridges publish their connection state on the remote broker.
      */
-    private static final String OF_BRIDGES = OF_THE_BROKER + "connection/";
+    static final String OF_BRIDGES = OF_THE_BROKER + "connection/";
 
     private PublishRules() {}
 

@@ -56,6 +56,7 @@ public final class Publisher {
     private final MessageHeaders headers = new MessageHeaders();
     private final @Nullable Placement[] placements = new @Nullable Placement[PLACEMENTS];
     private boolean warnedOfUnstored;
+    private boolean warnedOfBridgeState;
 
     public Publisher(
             DeliveryServices services,
@@ -71,7 +72,10 @@ public final class Publisher {
         this.retainedBacklog = new RetainedBacklog(services);
         this.unstored = unstored;
         this.marks = marks;
-        this.delayed = services.held() == null ? null : new DelayedPublishes(services.held(), turn);
+        this.delayed =
+                services.held() == null
+                        ? null
+                        : new DelayedPublishes(services.held(), services, retained, turn);
         this.routes = new TopicRoutes(services, tenant, turn, this);
     }
 
@@ -321,12 +325,32 @@ public final class Publisher {
             return;
         }
         warnOfUnstored(publish.message().address());
+        retainIfBridgeState(publish.message());
         unstored.deliver(
                 SingleMessage.encode(unretained(publish.message()), services.clock().wallMillis()));
         publish.message().payload().release();
         PublishCallback callback = publish.callback();
         if (callback != null) {
             turn.loop().execute(() -> callback.completed(null));
+        }
+    }
+
+    /**
+     * A state that cannot be retained is still delivered, because a refusal would disconnect the
+     * bridge.
+     */
+    private void retainIfBridgeState(Message message) {
+        if (!message.retained()
+                || !message.address().toString().startsWith(PublishRules.OF_BRIDGES)) {
+            return;
+        }
+        Refusal refusal = retained.retainBridgeState(tenant, message);
+        if (refusal != null && !warnedOfBridgeState) {
+            warnedOfBridgeState = true;
+            LOG.warn(
+                    "The message to '{}' is not retained: {}",
+                    message.address(),
+                    refusal.message());
         }
     }
 

@@ -4,6 +4,7 @@
 package io.mortise.kernel.delivery.publish;
 
 import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
@@ -49,6 +50,21 @@ public interface RetainedSink {
             int epoch,
             long offset,
             long timestampMillis);
+
+    /**
+     * Retains the state that a bridge reports, in memory only.
+     *
+     * @param message the borrowed message
+     * @return a refusal if a limit is reached, otherwise null
+     */
+    default @Nullable Refusal retainBridgeState(TenantId tenant, Message message) {
+        return new Refusal(Reason.UNSUPPORTED, "states of bridges are not retained");
+    }
+
+    /** Returns true if every node that may append a delayed message would retain it. */
+    default boolean retainsDelayed() {
+        return false;
+    }
 
     /** The copy of a retained message that is to be stored. */
     interface Copy {

@@ -11,6 +11,7 @@ import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.TopicRoute;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 
 /**
  * Maps the first level of an address to a topic, for one tenant on one event loop. A level that is
@@ -174,8 +174,7 @@ public final class TopicRoutes implements Topics.TopicListener {
 
     /** Converts the failure of a stage to a refusal. */
     public static Refusal refusal(@Nullable Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
+        Throwable cause = failure == null ? null : Stages.cause(failure);
         return cause instanceof RefusedException refused
                 ? refused.refusal()
                 : new Refusal(Reason.INTERNAL_ERROR, String.valueOf(cause));

@@ -4,7 +4,7 @@
  * Validates and authorizes published messages, and routes them to the writers of their partitions.
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code record},
- * {@code routing}.
+ * {@code routing} and {@code runtime}.
  */
 @NullMarked
 package io.mortise.kernel.delivery.publish;

@@ -4,6 +4,8 @@
 package io.mortise.kernel.delivery.read;
 
 import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.runtime.Stages;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.FetchedBatches;
@@ -13,7 +15,6 @@ import io.mortise.spi.runtime.Scheduler;
 import io.netty.buffer.ByteBufAllocator;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * A blocking {@link LogCursor} that tracks its own position. Not thread-safe, except that any
@@ -79,14 +80,14 @@ public final class BlockingCursor implements LogCursor.Reader {
      * @throws RefusedException if the log cannot be read now
      */
     public FetchedBatches read() {
-        answer = new CompletableFuture<>();
+        return readInto(new CompletableFuture<>());
+    }
+
+    private FetchedBatches readInto(CompletableFuture<FetchedBatches> result) {
+        answer = result;
         cursor.skipDeleted(position);
         resume();
-        try {
-            return answer.join();
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof RefusedException refused ? refused : failed;
-        }
+        return Stages.join(answer);
     }
 
     /** Sets the position and the fetch size, and then reads as [#read()] does. */
@@ -96,17 +97,37 @@ public final class BlockingCursor implements LogCursor.Reader {
         return read();
     }
 
+    /**
+     * Like {@link #read(long, int)}, with a timeout after which the cursor must not be used again.
+     */
+    public FetchedBatches read(long offset, int maxBytes, Scheduler scheduler, long timeoutNanos) {
+        position = offset;
+        fetchBytes = maxBytes;
+        var result = new CompletableFuture<FetchedBatches>();
+        try (var _ =
+                scheduler.schedule(
+                        () ->
+                                result.completeExceptionally(
+                                        new RefusedException(
+                                                Reason.BUSY, "the read has timed out")),
+                        timeoutNanos)) {
+            return readInto(result);
+        }
+    }
+
     @Override
     public void resume() {
         FetchedBatches cached = cursor.read(position, fetchBytes);
         if (cached != null) {
-            answer.complete(cached);
+            loaded(cached);
         }
     }
 
     @Override
     public void loaded(FetchedBatches batches) {
-        answer.complete(batches);
+        if (!answer.complete(batches)) {
+            batches.close();
+        }
     }
 
     @Override

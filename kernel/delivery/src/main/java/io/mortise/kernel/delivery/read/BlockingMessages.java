@@ -48,6 +48,9 @@ public final class BlockingMessages {
 
     private int leaderEpoch = -1;
 
+    /** The local start offset before the current read. */
+    private long localStart;
+
     /**
      * Creates a reader that starts at {@code from}.
      *
@@ -133,6 +136,7 @@ public final class BlockingMessages {
      * @throws RefusedException if the log cannot be read now
      */
     public void read(Visitor visitor) throws IOException {
+        localStart = partition.localStartOffset();
         int bytes = byOffset ? fetchBytes : order.beginRead(fetchBytes);
         try (FetchedBatches batches = cursor.read(order.next(), bytes)) {
             messages.begin(batches);
@@ -168,7 +172,16 @@ public final class BlockingMessages {
         }
         leaderEpoch = Math.max(leaderEpoch, BatchFormat.leaderEpoch(bytes, index));
         if (byOffset) {
-            return messages.holds(bytes, index) ? BatchAction.SHOW : BatchAction.PASS;
+            boolean holds = messages.holds(bytes, index);
+            long base = Math.max(from, BatchFormat.baseOffset(bytes, index));
+            // A visitor may block until the partition has forgotten whether a local batch was
+            // aborted.
+            if (MessageBatches.isTransactionalOrControl(bytes, index)
+                    && base >= localStart
+                    && base < partition.localStartOffset()) {
+                return BatchAction.STOP;
+            }
+            return holds ? BatchAction.SHOW : BatchAction.PASS;
         }
         return order.classify(bytes, index, Long.MAX_VALUE);
     }

@@ -203,6 +203,11 @@ public final class LogCursor implements ReadCallback {
             reader.resume();
         } else if (!reader.onReadFailure(refusal)) {
             fail(refusal);
+            // Merging readers wait for an object store however long it is away, and so keep their
+            // order.
+            if (refusal.reason() == Reason.REMOTE_UNAVAILABLE) {
+                pauses = 0;
+            }
             retryAfterPause();
         }
     }

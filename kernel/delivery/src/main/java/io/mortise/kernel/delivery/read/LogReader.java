@@ -164,7 +164,7 @@ public final class LogReader {
         scheduler.schedule(() -> turn.execute(task), PAUSE_NANOS);
     }
 
-    private static boolean inMemory(FetchedBatches batches) {
+    public static boolean inMemory(FetchedBatches batches) {
         for (FetchedBatches.Part part : batches.parts()) {
             if (part instanceof FetchedBatches.Region) {
                 return false;
@@ -273,6 +273,11 @@ public final class LogReader {
 
     record LoadedBatches(long baseOffset, long nextOffset, ByteBuf bytes)
             implements FetchedBatches {
+        @Override
+        public @Nullable List<Partition.AbortedTransaction> abortedTransactions() {
+            return null;
+        }
+
         @Override
         public int sizeInBytes() {
             return bytes.readableBytes();

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.partition.compaction;
 
+import io.mortise.kernel.compaction.CompactionPoint;
 import io.mortise.kernel.partition.settings.CompactionSettings;
 import io.mortise.spi.storage.LogExtent;
 

@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition.compaction;
 
 import io.mortise.kernel.compaction.BatchFilter;
+import io.mortise.kernel.compaction.CompactionPoint;
 import io.mortise.kernel.compaction.KeyOffsets;
 import io.mortise.kernel.compaction.KeyScan;
 import io.mortise.kernel.compaction.TransactionTracker;
@@ -92,7 +93,7 @@ final class CompactionRun {
      *     in memory
      */
     CompactionPoint compact(CompactionPlan plan, long deleteRetentionMillis) throws IOException {
-        long start = log.logStartOffset();
+        long start = log.localStartOffset();
         collectKeys(plan);
         long end = Math.max(plan.dirtyFrom(), keys.latestOffset() + 1);
         keys.markScanned(end - 1);
@@ -194,11 +195,12 @@ final class CompactionRun {
     }
 
     private void replace() throws IOException {
-        control.forget(emptied);
+        control.snapshots().forget(emptied);
         if (changed) {
             kept.forEach(ByteBuffer::flip);
             trimming.replace(storage, from, to, kept);
-            context.metrics().compactedBytes.add(readBytes - keptBytes);
+            // A batch grows when it gets its delete horizon.
+            context.metrics().compactedBytes.add(Math.max(0, readBytes - keptBytes));
         }
         kept.clear();
         emptied.clear();

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.partition.compaction;
 
+import io.mortise.kernel.compaction.BatchFilter;
+import io.mortise.kernel.compaction.CompactionPoint;
 import io.mortise.kernel.compaction.KeyOffsets;
 import io.mortise.kernel.directory.SmallFile;
 import io.mortise.kernel.partition.core.LogStateMachine;
@@ -14,6 +16,7 @@ import io.mortise.kernel.partition.retention.LogTrimming;
 import io.mortise.kernel.partition.settings.CompactionSettings;
 import io.mortise.spi.LogId;
 import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
 
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,9 @@ public final class LogCompaction {
     private final LogId id;
     private final SmallFile file;
     private @Nullable CompactionPoint point;
+
+    /** The offset that {@link #catchUp} waits for, or -1 until it is called. */
+    private long requiredEnd = -1;
 
     /**
      * The open log whose compaction failed. Compaction is not retried until the log is reopened.
@@ -84,15 +90,56 @@ public final class LogCompaction {
         point = found == null ? CompactionPoint.none(storage.startOffset()) : found;
     }
 
+    /**
+     * Has this replica compacted as far as any other one may have been at the first call. Those may
+     * have dropped tombstones before the topic was tiered, so an upload of the deleted values would
+     * revive them.
+     *
+     * @return true when that is done
+     */
+    public synchronized boolean catchUp(long nowMillis) throws IOException {
+        CompactionSettings settings = log.info().settings().compact();
+        LogStorage storage = log.storage();
+        CompactionPoint known = point;
+        if (settings == null || storage == null || known == null) {
+            return settings == null;
+        }
+        CompactionPoint now = known.after(log.localStartOffset());
+        if (requiredEnd < 0) {
+            long stable = log.lastStableOffset();
+            long end = CompactionPlan.of(storage.extents(), now, settings, stable, nowMillis).end();
+            // The extents of other replicas end elsewhere.
+            while (end < stable) {
+                try (var slice = storage.read(end, stable, 1)) {
+                    if (slice.sizeInBytes() == 0
+                            || firstTimestamp(slice) > nowMillis - settings.minLagMillis()) {
+                        break;
+                    }
+                    end = slice.nextOffset();
+                }
+            }
+            requiredEnd = end;
+        }
+        return now.end() >= requiredEnd;
+    }
+
+    private static long firstTimestamp(LogSlice slice) throws IOException {
+        var first = SliceBytes.of(slice.parts().getFirst());
+        return BatchHeader.maxTimestamp(first, first.position());
+    }
+
     /** Returns the plan of the compaction that is due, or null if none is. */
     public synchronized @Nullable CompactionPlan due(long nowMillis) {
+        if (!log.info().isTiered()) {
+            requiredEnd = -1;
+        }
         CompactionSettings settings = log.info().settings().compact();
         LogStorage storage = log.storage();
         CompactionPoint known = point;
         if (settings == null || storage == null || known == null || storage.equals(failed)) {
             return null;
         }
-        CompactionPoint now = known.after(log.logStartOffset());
+        CompactionPoint now = known.after(log.localStartOffset());
         long stable = log.compactableEnd();
         if (stable < now.end()) {
             return null;
@@ -100,9 +147,12 @@ public final class LogCompaction {
         try {
             CompactionPlan plan =
                     CompactionPlan.of(storage.extents(), now, settings, stable, nowMillis);
+            if (now.end() < requiredEnd && requiredEnd <= stable) {
+                return new CompactionPlan(now.end(), Math.max(plan.end(), requiredEnd), 1);
+            }
             return due(plan, now, settings, storage, nowMillis) ? plan : null;
         } catch (IOException | RuntimeException e) {
-            onFailure(storage, e);
+            onFailure(storage, now.start(), e);
             return null;
         }
     }
@@ -129,12 +179,8 @@ public final class LogCompaction {
             return false;
         }
         try (var slice = storage.read(plan.dirtyFrom(), plan.end(), 1)) {
-            if (slice.sizeInBytes() == 0) {
-                return false;
-            }
-            var first = SliceBytes.of(slice.parts().getFirst());
-            long oldest = BatchHeader.maxTimestamp(first, first.position());
-            return oldest < nowMillis - settings.maxLagMillis();
+            return slice.sizeInBytes() > 0
+                    && firstTimestamp(slice) < nowMillis - settings.maxLagMillis();
         }
     }
 
@@ -142,7 +188,7 @@ public final class LogCompaction {
      * Runs a planned compaction.
      *
      * @return false if the compaction must wait for the state file (see {@link
-     *     LogControl#snapshotUpTo}) or for a copy of the log
+     *     LogControl#snapshots}) or for a copy of the log
      */
     public boolean run(CompactionPlan plan, long nowMillis) {
         CompactionSettings settings = log.info().settings().compact();
@@ -150,14 +196,21 @@ public final class LogCompaction {
         if (settings == null || storage == null) {
             return true;
         }
-        CompactionPlan known = plan.upTo(control.snapshotUpTo(plan.end()));
+        CompactionPlan known = plan.upTo(control.snapshots().writeUpTo(plan.end()));
         if (known == null || !trimming.rewrites().tryBegin()) {
             return false;
         }
+        long start = Math.min(plan.dirtyFrom(), log.localStartOffset());
         try {
             var keys = new KeyOffsets(context.options().compactionMapBytes());
             var run = new CompactionRun(log, control, trimming, storage, context, keys, nowMillis);
-            CompactionPoint reached = run.compact(known, settings.deleteRetentionMillis());
+            // The object store may have the values that a local tombstone deletes.
+            CompactionPoint reached =
+                    run.compact(
+                            known,
+                            log.info().isTiered()
+                                    ? BatchFilter.KEEP_TOMBSTONES
+                                    : settings.deleteRetentionMillis());
             done(reached);
             long graceMillis = Math.min(settings.maxLagMillis(), MAX_CACHE_GRACE_MILLIS);
             context.scheduler()
@@ -165,7 +218,7 @@ public final class LogCompaction {
                             () -> log.invalidateCache(storage, reached.end()),
                             TimeUnit.MILLISECONDS.toNanos(graceMillis));
         } catch (IOException | RuntimeException e) {
-            onFailure(storage, e);
+            onFailure(storage, start, e);
         } finally {
             trimming.rewrites().end();
         }
@@ -178,15 +231,16 @@ public final class LogCompaction {
         context.metrics().compactions.add(1);
     }
 
-    private synchronized void onFailure(LogStorage storage, Exception why) {
-        if (storage.equals(log.storage())) {
+    private synchronized void onFailure(LogStorage storage, long start, Exception why) {
+        if (storage.equals(log.storage()) && log.localStartOffset() <= start) {
             failed = storage;
             LOG.error(
                     "{}: not compacted until it is opened again, because a compaction failed",
                     log,
                     why);
         } else {
-            LOG.debug("Compaction of log {} stopped because the log was closed", id, why);
+            LOG.debug(
+                    "Compaction of log {} stopped because the log was closed or trimmed", id, why);
         }
     }
 }

@@ -9,7 +9,7 @@ import io.mortise.spi.Durability;
  * Decides when appended batches are committed. Only a commit advances the high watermark. It makes
  * the batches visible to readers that keep a position and acknowledges appends at level {@code
  * DURABLE}. When a log is opened, it counts as committed up to the end offset in its storage
- * engine. In a cluster, only the replication commits.
+ * engine. A cluster has no such rule.
  */
 public interface CommitRule {
     /** The stages that batches pass through on this node, in order. */

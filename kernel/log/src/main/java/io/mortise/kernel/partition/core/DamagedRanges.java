@@ -51,10 +51,27 @@ public final class DamagedRanges {
      * @return the next readable offset, or -1 if the rest of the log cannot be read
      */
     public long found(LogId id, String label, long offset, CorruptLogException corrupt) {
+        return add(id, label, offset, corrupt, listener);
+    }
+
+    /**
+     * Records damage in the object store, which all replicas share, so that none of them is at
+     * fault.
+     */
+    public void foundInStore(LogId id, String label, long offset, CorruptLogException corrupt) {
+        add(id, label, offset, corrupt, _ -> {});
+    }
+
+    private long add(
+            LogId id,
+            String label,
+            long offset,
+            CorruptLogException corrupt,
+            Consumer<DamagedRange> report) {
         long from = corrupt.offset() < 0 ? offset : Math.min(offset, corrupt.offset());
         long to = corrupt.nextOffset() > offset ? corrupt.nextOffset() : -1;
         var range = new DamagedRange(id, from, to, corrupt.file());
-        listener.accept(range);
+        report.accept(range);
         if (of(id).putIfAbsent(from, range) == null) {
             found.add(1);
             LOG.error(

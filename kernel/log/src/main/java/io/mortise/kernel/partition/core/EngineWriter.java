@@ -12,6 +12,7 @@ import io.mortise.spi.Durability;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.plugin.Metrics.Counter;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.storage.AppendLimits;
 import io.mortise.spi.storage.StorageEngine;
 
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ public final class EngineWriter implements Runnable {
     private final RingMemory memory;
     private final DiskGuard disk;
     private final boolean replicated;
+    private final @Nullable Replication replication;
+
+    /** The limits that a member of a cluster checks before an append, or null. */
+    private final @Nullable AppendLimits limits;
+
     private final long unwrittenBound;
     private final AtomicLong unwrittenBytes = new AtomicLong();
 
@@ -72,10 +78,16 @@ public final class EngineWriter implements Runnable {
     private final ConcurrentLinkedQueue<Detachment> detachments = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread asleep;
     private volatile boolean stopped;
+    private volatile boolean inRound;
+    private volatile long roundStartNanos;
 
     // The following fields are used only by the writer thread.
     private final List<WriteRun> runs = new ArrayList<>();
     private int runCount;
+
+    /** True after the first failed round. An engine may fail all later ones for the same cause. */
+    private boolean hasFailed;
+
     private final BatchingDelay rest;
     private int records;
     private final List<CallbackDispatcher> touched = new ArrayList<>();
@@ -101,6 +113,11 @@ public final class EngineWriter implements Runnable {
         this.memory = context.memory();
         this.disk = new DiskGuard(engineName, engine, directory.path(), context);
         this.replicated = context.isReplicated();
+        this.replication = context.replication();
+        this.limits = replicated && engine instanceof AppendLimits it ? it : null;
+        if (limits != null) {
+            limits.enforceBeforeAppend();
+        }
         this.unwrittenBound = context.options().unwrittenBytes();
         this.partitionMetrics = context.metrics();
         rounds =
@@ -150,6 +167,15 @@ public final class EngineWriter implements Runnable {
         return directory.isPrimary() ? engineName : engineName + "-" + directory.number();
     }
 
+    public String directoryPath() {
+        return directory.path();
+    }
+
+    /** Returns how long the current round has taken, or 0 between rounds. Thread-safe. */
+    public long roundNanos() {
+        return inRound ? clock.nanoTime() - roundStartNanos : 0;
+    }
+
     public DiskGuard disk() {
         return disk;
     }
@@ -161,6 +187,20 @@ public final class EngineWriter implements Runnable {
     boolean admits(int bytes) {
         long now = unwrittenBytes.get();
         return now == 0 || now + bytes <= unwrittenBound;
+    }
+
+    /** Returns why this engine, on this or another member, refuses batches, or null. */
+    @Nullable String refusal(int bytes) {
+        if (limits == null || replication == null) {
+            return null;
+        }
+        String own = limits.refusal(bytes, unwrittenBytes.get());
+        return own != null ? own : replication.fullEngine(engineName);
+    }
+
+    /** Returns why the engine of a cluster's member refuses all batches, or null. */
+    public @Nullable String fullEngine() {
+        return limits == null ? null : limits.refusal(1, unwrittenBytes.get());
     }
 
     /** Adjusts the unwritten bytes: positive when sequenced, negative when written or discarded. */
@@ -280,29 +320,47 @@ public final class EngineWriter implements Runnable {
         records = 0;
         boolean worked = gather();
         if (worked) {
-            try {
-                writeRound();
-            } finally {
-                clearRuns();
-            }
+            writeGathered();
             memory.capacityChanged();
         }
         finishDetachments();
         return worked;
     }
 
+    private void writeGathered() {
+        roundStartNanos = clock.nanoTime();
+        inRound = true;
+        try {
+            writeRound();
+        } finally {
+            inRound = false;
+            clearRuns();
+        }
+    }
+
+    /**
+     * Collects the queued partitions. One that was part of a failed round is written alone at once,
+     * so that a further failure names only the partition that causes it.
+     */
     private boolean gather() {
         LogStateMachine log = oldestFirst(dirty.getAndSet(null));
         boolean any = log != null;
         while (log != null) {
             LogStateMachine next = log.nextDirty;
             log.nextDirty = null;
+            boolean alone = replication != null && replication.isSuspect(log.info().logId());
+            if (alone) {
+                writeGathered();
+            }
             WriteRun run = nextRun();
             if (log.gather(run)) {
                 records += run.records;
                 runCount++;
             } else {
                 run.clear();
+            }
+            if (alone) {
+                writeGathered();
             }
             log = next;
         }
@@ -354,8 +412,10 @@ public final class EngineWriter implements Runnable {
     private long write() throws IOException {
         long begin = clock.nanoTime();
         for (int i = 0; i < runCount; i++) {
+
             runs.get(i).append();
         }
+
         engine.flush();
         flushTime.record(clock.nanoTime() - begin);
         long bytes = 0;
@@ -412,6 +472,10 @@ public final class EngineWriter implements Runnable {
                 directory,
                 runCount,
                 cause);
+        for (int i = 0; replication != null && !hasFailed && i < runCount; i++) {
+            replication.writeFailed(runs.get(i).log().info().logId());
+        }
+        hasFailed = true;
         for (int i = 0; i < runCount; i++) {
             runs.get(i).log().roundFailed(touched);
         }

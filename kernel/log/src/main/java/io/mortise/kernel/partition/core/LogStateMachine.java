@@ -118,18 +118,11 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     private final PartitionInfo info;
     private final PartitionContext context;
     private final Listener listener;
-    private final boolean replicated;
+    private final CommitPolicy policy;
+    private final LogOffsets offsets;
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile int leaderEpoch;
-    private volatile long logStart;
-    private volatile long highWatermark;
-    private volatile long lastStable;
-    private volatile long logEnd;
-    private volatile long writtenOffset;
-
-    /** The offset after the last forced record. Maintained only for a replicated log. */
-    private volatile long forcedOffset;
 
     /** Reads below this offset bypass the ring, whose copies predate a compaction. */
     private volatile long staleBelow;
@@ -172,7 +165,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         this.info = info;
         this.context = context;
         this.listener = listener;
-        this.replicated = context.isReplicated();
+        this.policy = context.commitPolicy();
         this.leaderEpoch = leaderEpoch;
         this.ring =
                 new Ring(
@@ -181,6 +174,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                         options.smallestChunkBytes(),
                         options.largestChunkBytes());
         this.state = new LogState(options.snapshotBytes());
+        this.offsets = new LogOffsets(state);
         this.sequencer = new Sequencer(info, context, ring, state);
         this.callbacks = new CallbackQueues(this, context.dispatchers());
         this.unavailable =
@@ -198,36 +192,41 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     }
 
     public long logStartOffset() {
-        return logStart;
+        return offsets.start();
+    }
+
+    /** Returns the first offset that is read from the engine and not from the object store. */
+    public long localStartOffset() {
+        return Math.max(offsets.start(), info.coldEnd());
     }
 
     public long highWatermark() {
-        return highWatermark;
+        return offsets.highWatermark();
     }
 
     public long lastStableOffset() {
-        return lastStable;
+        return offsets.lastStable();
     }
 
     public long logEndOffset() {
-        return logEnd;
+        return offsets.end();
     }
 
     /** Returns the offset after the last record that has been written to the engine. */
     public long writtenOffset() {
-        return writtenOffset;
+        return offsets.written();
     }
 
     /** Returns the offset below which records are committed and survive a restart of this node. */
     public long durableOffset() {
-        return replicated ? forcedOffset : highWatermark;
+        return policy.durableEnd(offsets);
     }
 
     public long visibleEnd(Visibility visibility) {
         return switch (visibility) {
-            case COMMITTED -> highWatermark;
-            case STABLE -> lastStable;
-            case SEQUENCED -> logEnd;
+            case COMMITTED -> offsets.highWatermark();
+            case STABLE -> offsets.lastStable();
+            case SEQUENCED -> offsets.end();
         };
     }
 
@@ -254,9 +253,9 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         }
         long end = visibleEnd(visibility);
         if (offset >= end) {
-            return offset <= logEnd ? new EmptyBatches(offset) : null;
+            return offset <= offsets.end() ? new EmptyBatches(offset) : null;
         }
-        if (offset < logStart || offset < staleBelow) {
+        if (offset < offsets.start() || offset < staleBelow) {
             return null;
         }
         return CachedBatches.read(ring.chunks(), offset, end, maxBytes);
@@ -267,7 +266,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
      */
     public long cachedFrom() {
         RingChunk[] chunks = ring.chunks();
-        return chunks.length == 0 ? logEnd : Math.max(staleBelow, chunks[0].baseOffset);
+        return chunks.length == 0 ? offsets.end() : Math.max(staleBelow, chunks[0].baseOffset);
     }
 
     // Queries that take the lock.
@@ -287,8 +286,13 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return locked(() -> !queued);
     }
 
+    /** Returns the leader epoch of an offset, or 0 if it is unknown. */
+    public int epochAt(long offset) {
+        return locked(() -> Math.max(0, state.epochAt(offset)));
+    }
+
     public EpochEnd endOf(int epoch) {
-        return locked(() -> state.endOf(epoch, logEnd));
+        return locked(() -> state.endOf(epoch, offsets.end()));
     }
 
     public List<AbortedTransaction> abortedTransactions(long from, long to) {
@@ -363,13 +367,14 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             writer = target;
             storage = opened;
             leaderEpoch = epoch;
-            logStart = opened.startOffset();
-            boolean resumes = logEnd > writtenOffset && writtenOffset == opened.endOffset();
+            offsets.resetStart(info.firstStoredOffset(opened.startOffset()));
+            boolean resumes =
+                    offsets.end() > offsets.written() && offsets.written() == opened.endOffset();
             if (!resumes) {
                 startAt(opened.endOffset(), recovered);
             }
-            state.lead(epoch, logEnd);
-            updateLastStableOffset();
+            state.lead(epoch, offsets.end());
+            offsets.updateLastStable();
             roundSucceeded = false;
             failure = null;
             heldBack = holdsBack;
@@ -400,7 +405,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                     transitionTo(Phase.FOLLOWING);
                     writer = target;
                     storage = opened;
-                    logStart = opened.startOffset();
+                    offsets.resetStart(info.firstStoredOffset(opened.startOffset()));
                     startAt(opened.endOffset(), recovered);
                     heldBack = holdsBack;
                 });
@@ -421,7 +426,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             }
             transitionTo(Phase.LEADING);
             leaderEpoch = epoch;
-            state.placed(epoch, logEnd, 0);
+            state.placed(epoch, offsets.end(), 0);
         } finally {
             lock.unlock();
         }
@@ -433,10 +438,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         discardUnwritten(unavailable);
         state.restore(recovered);
         staleBelow = 0;
-        logEnd = end;
-        writtenOffset = end;
-        forcedOffset = end;
-        highWatermark = end;
+        offsets.resetEnd(end);
     }
 
     /**
@@ -501,7 +503,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             before.addUnwritten(-unwritten);
             target.addUnwritten(unwritten);
             writer = target;
-            if (writes() && writableEnd() > writtenOffset) {
+            if (writes() && policy.writableEnd(offsets) > offsets.written()) {
                 enqueue(target);
             }
         } finally {
@@ -554,7 +556,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                 return into.refused(sequencer.fenced(leaderEpoch, expectedLeaderEpoch));
             }
             if (!sequencer.sequence(
-                    batches, marker, leaderEpoch, logEnd, offsetBound, target, into)) {
+                    batches, marker, leaderEpoch, offsets.end(), offsetBound, target, into)) {
                 return false;
             }
             if (!into.duplicate()) {
@@ -562,7 +564,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             }
             if (callback != null) {
                 CallbackQueue queue = callbacks.add(executor, into.endOffset(), level, callback);
-                dispatcher = queue.scheduleIfReady(writtenOffset, highWatermark);
+                dispatcher = queue.scheduleIfReady(offsets.written(), offsets.highWatermark());
             }
         } finally {
             lock.unlock();
@@ -571,10 +573,10 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             dispatcher.fire();
         }
         if (!into.duplicate()) {
-            if (!replicated) {
+            if (policy.writesUncommitted()) {
                 target.wake();
             }
-            if (highWatermark >= into.endOffset()) {
+            if (offsets.highWatermark() >= into.endOffset()) {
                 listener.changed();
             } else {
                 listener.appended();
@@ -584,12 +586,12 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     }
 
     private void sequenced(long end, int bytes, EngineWriter target) {
-        logEnd = end;
+        offsets.advanceEnd(end);
         if (!offerToCommitRule(end, Progress.SEQUENCED, info.settings().durability())) {
-            updateLastStableOffset(); // a transaction may have begun or ended
+            offsets.updateLastStable(); // a transaction may have begun or ended
         }
         target.addUnwritten(bytes);
-        if (!replicated) {
+        if (policy.writesUncommitted()) {
             enqueue(target);
         }
     }
@@ -620,13 +622,14 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
             }
             long end =
                     phase == Phase.LEADING
-                            ? sequencer.confirm(batches, leaderEpoch, highWatermark, logEnd)
-                            : sequencer.copy(batches, logStart, logEnd, target);
+                            ? sequencer.confirm(
+                                    batches, leaderEpoch, offsets.highWatermark(), offsets.end())
+                            : sequencer.copy(batches, offsets.start(), offsets.end(), target);
             if (end == Sequencer.NO_ROOM) {
                 return false;
             }
-            logEnd = Math.max(logEnd, end);
-            if (advanceHighWatermark(end)) {
+            offsets.advanceEnd(end);
+            if (offsets.advanceHighWatermark(end)) {
                 enqueue(target);
                 scheduleCallbacks(touched);
             }
@@ -643,7 +646,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     public void drain(CallbackQueue queue, CallbackBatch batch) {
         lock.lock();
         try {
-            queue.drain(batch, writtenOffset, highWatermark);
+            queue.drain(batch, offsets.written(), offsets.highWatermark());
         } finally {
             lock.unlock();
         }
@@ -651,7 +654,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     @Override
     public void reschedule(CallbackQueue queue) {
-        update(() -> queue.scheduleIfReady(writtenOffset, highWatermark));
+        update(() -> queue.scheduleIfReady(offsets.written(), offsets.highWatermark()));
     }
 
     // Write rounds. The writer calls these methods.
@@ -686,13 +689,13 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         if (!writes() || heldBack || open == null || target == null) {
             return false;
         }
-        if (replicated) {
-            run.begin(this, open, Durability.DISK, WriteRun.EPOCH_OF_BATCHES);
-        } else {
-            run.begin(this, open, info.settings().durability(), leaderEpoch);
-        }
-        run.addUnwritten(ring.chunks(), writableEnd());
-        if (!run.isEmpty() && run.endOffset() < writableEnd()) {
+        run.begin(
+                this,
+                open,
+                policy.writeDurability(info.settings().durability()),
+                policy.writeEpoch(leaderEpoch));
+        run.addUnwritten(ring.chunks(), policy.writableEnd(offsets));
+        if (!run.isEmpty() && run.endOffset() < policy.writableEnd(offsets)) {
             enqueue(target);
         }
         return !run.isEmpty();
@@ -704,7 +707,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         lock.lock();
         try {
             run.written();
-            writtenOffset = run.endOffset();
+            offsets.advanceWritten(run.endOffset());
             advanced = offerToCommitRule(run.endOffset(), Progress.FLUSHED, run.durability);
             roundSucceeded |= run.durability != Durability.DISK;
             scheduleCallbacks(touched);
@@ -719,7 +722,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         boolean advanced;
         lock.lock();
         try {
-            forcedOffset = run.endOffset();
+            offsets.advanceForced(run.endOffset());
             advanced = offerToCommitRule(run.endOffset(), Progress.FORCED, run.durability);
             roundSucceeded = true;
             scheduleCallbacks(touched);
@@ -742,11 +745,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
                 transitionTo(Phase.RECOVERING);
                 unavailable = why;
             }
-            // Keep batches acknowledged at durability MEMORY, even if the level has changed.
-            // A replicated log keeps its appends pending, because the cluster may still commit
-            // them.
-            boolean keeps = replicated || highWatermark > writtenOffset;
-            if (phase == Phase.CLOSING || !keeps) {
+            if (phase == Phase.CLOSING || !policy.keepsUnwritten(offsets)) {
                 discardUnwritten(why);
             }
             scheduleCallbacks(touched);
@@ -790,7 +789,9 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         boolean advanced;
         lock.lock();
         try {
-            advanced = epoch == leaderEpoch && advanceHighWatermark(Math.min(end, logEnd));
+            advanced =
+                    epoch == leaderEpoch
+                            && offsets.advanceHighWatermark(Math.min(end, offsets.end()));
             scheduleCallbacks(touched);
         } finally {
             lock.unlock();
@@ -808,7 +809,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         lock.lock();
         try {
             snapshotDue = state.isSnapshotDue(durableOffset());
-            offsetsLow = !reserving && logEnd > offsetBound - RESERVED_OFFSETS / 2;
+            offsetsLow = !reserving && offsets.end() > offsetBound - RESERVED_OFFSETS / 2;
             reserving |= offsetsLow;
         } finally {
             lock.unlock();
@@ -834,12 +835,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     /** Advances the log start offset after the records below {@code offset} were deleted. */
     public void startAdvanced(long offset) {
-        update(
-                () -> {
-                    logStart = Math.max(logStart, offset);
-                    state.advanceStart(offset);
-                    updateLastStableOffset();
-                });
+        update(() -> offsets.advanceStart(offset));
         listener.changed();
     }
 
@@ -873,7 +869,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     /** Returns a snapshot for the state file, or null. See {@link LogState#takeSnapshot}. */
     public byte @Nullable [] takeSnapshot(boolean last) {
-        return locked(() -> state.takeSnapshot(last, logEnd, durableOffset()));
+        return locked(() -> state.takeSnapshot(last, offsets.end(), durableOffset()));
     }
 
     /** Records the bytes replayed at opening, which the next opening would have to replay again. */
@@ -884,6 +880,11 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
     /** See {@code Transactions.forget}. */
     public boolean forget(Set<Long> markerOffsets) {
         return locked(() -> state.forget(markerOffsets));
+    }
+
+    /** See {@code Transactions.forgetAbortedBelow}. */
+    public void forgetAbortedBelow(long offset) {
+        update(() -> state.transactions().forgetAbortedBelow(offset));
     }
 
     public void expireProducers(long beforeMillis) {
@@ -907,7 +908,7 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         if (!phase.canChangeTo(next)) {
             throw new IllegalStateException(info + " cannot change from " + phase + " to " + next);
         }
-        LOG.debug("{} changes from {} to {} at offset {}", info, phase, next, logEnd);
+        LOG.debug("{} changes from {} to {} at offset {}", info, phase, next, offsets.end());
         phase = next;
     }
 
@@ -919,13 +920,8 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
         return acceptsBatches() || phase == Phase.CLOSING;
     }
 
-    /** Returns the offset up to which the engine may receive batches. */
-    private long writableEnd() {
-        return replicated ? highWatermark : logEnd;
-    }
-
     private long stableStoredEnd() {
-        return Math.min(lastStable, replicated ? forcedOffset : writtenOffset);
+        return Math.min(offsets.lastStable(), policy.storedEnd(offsets));
     }
 
     /** Queues the partition for the writer's next round, unless its batches are being held. */
@@ -944,41 +940,24 @@ public final class LogStateMachine implements RingChunk.Owner, CallbackQueue.Own
 
     /** Reports progress to the commit rule. Returns true if the high watermark advanced. */
     private boolean offerToCommitRule(long end, Progress progress, Durability durability) {
-        return context.commitRule().commits(this, end, progress, durability)
-                && advanceHighWatermark(end);
-    }
-
-    private boolean advanceHighWatermark(long offset) {
-        if (offset <= highWatermark) {
-            return false;
-        }
-        highWatermark = offset;
-        updateLastStableOffset();
-        return true;
-    }
-
-    private void updateLastStableOffset() {
-        lastStable = state.transactions().lastStable(highWatermark, logStart);
+        return policy.commits(this, end, progress, durability) && offsets.advanceHighWatermark(end);
     }
 
     private void scheduleCallbacks(List<CallbackDispatcher> touched) {
-        callbacks.scheduleReady(writtenOffset, highWatermark, touched);
+        callbacks.scheduleReady(offsets.written(), offsets.highWatermark(), touched);
     }
 
     /**
      * Discards the unwritten batches, clears the ring and fails pending appends with {@code why}.
      */
     private void discardUnwritten(Refusal why) {
-        callbacks.fail(why, writtenOffset, highWatermark);
+        callbacks.fail(why, offsets.written(), offsets.highWatermark());
         EngineWriter target = writer;
         if (target != null) {
             target.addUnwritten(-ring.unwrittenBytes());
         }
         ring.clear();
-        highWatermark = Math.min(highWatermark, writtenOffset);
-        lastStable = Math.min(lastStable, highWatermark);
-        logEnd = highWatermark;
-        writtenOffset = highWatermark;
+        offsets.discardUnwritten();
     }
 
     // These two methods allocate a lambda, so appends and write rounds take the lock directly.

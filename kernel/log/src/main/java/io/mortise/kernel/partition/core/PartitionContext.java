@@ -15,6 +15,7 @@ import io.mortise.spi.runtime.Scheduler;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -35,11 +36,17 @@ public record PartitionContext(
         CallbackDispatchers dispatchers,
         PartitionMetrics metrics,
         DamagedRanges damage,
-        CommitRule commitRule,
+        CommitPolicy commitPolicy,
         AtomicReference<MemoryBudget> budget,
+        AtomicReference<@Nullable RemoteLogs> remote,
         @Nullable Replication replication) {
     /** Returns true if this node is a member of a cluster. */
     public boolean isReplicated() {
         return replication != null;
+    }
+
+    /** Returns the object store, which is set before a tiered log is opened. */
+    public RemoteLogs remoteLogs() {
+        return Objects.requireNonNull(remote.get());
     }
 }

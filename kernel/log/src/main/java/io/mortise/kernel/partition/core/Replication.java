@@ -4,9 +4,14 @@
 package io.mortise.kernel.partition.core;
 
 import io.mortise.spi.LogId;
+import io.mortise.spi.storage.LogFailedException;
+import io.mortise.spi.storage.OffsetOutOfRangeException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -58,11 +63,50 @@ public interface Replication {
     /** Returns the message for clients if a member of the cluster has a full disk, or null. */
     @Nullable String fullDisk();
 
+    /** Returns the message for clients if an engine is full on another member, or null. */
+    @Nullable String fullEngine(String engine);
+
+    /** Reports a log whose committed batches the engine has failed to write. */
+    void writeFailed(LogId id);
+
+    /** Returns true if a log was part of a failed round before this node reopened. */
+    boolean isSuspect(LogId id);
+
+    /**
+     * Returns true if a log stays closed, because several members cannot write it. Its committed
+     * batches remain in the group's log.
+     */
+    boolean isSuspended(LogId id);
+
     /**
      * Reports damage before any reader learns of it. A leader must stop proposing at once, because
      * readers skip the range and would replicate the deletions that follow from its loss.
      */
     void damaged(DamagedRange range);
+
+    /**
+     * Reports a failed read as damage, unless its cause says nothing about the stored data: a
+     * closed file, an interrupt, or a lack of file handles or memory.
+     *
+     * @return true if it was reported
+     */
+    default boolean readFailed(LogId id, long offset, Exception failure) {
+        if (!(failure instanceof IOException)
+                || failure instanceof OffsetOutOfRangeException
+                || failure instanceof LogFailedException) {
+            return false;
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ClosedChannelException
+                    || cause instanceof InterruptedIOException
+                    || cause instanceof OutOfMemoryError
+                    || String.valueOf(cause.getMessage()).contains("Too many open files")) {
+                return false;
+            }
+        }
+        damaged(new DamagedRange(id, offset, offset + 1, ""));
+        return true;
+    }
 
     /**
      * Reports that a log can no longer follow the cluster. The node leaves the group and reopens

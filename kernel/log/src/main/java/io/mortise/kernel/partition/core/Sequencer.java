@@ -118,6 +118,10 @@ public final class Sequencer {
         if (fullDisk != null && marker == null && holdsClientRecords) {
             return into.refused(log.cannotWrite(fullDisk));
         }
+        String overLimit = marker == null ? target.refusal(batches.readableBytes()) : null;
+        if (overLimit != null) {
+            return into.refused(log.cannotWrite(overLimit));
+        }
         if (!target.admits(batches.readableBytes())) {
             return into.refused(writerBehind);
         }

@@ -6,7 +6,7 @@
  *
  * <p>Imports {@code compaction}, {@code directory}, {@code partition.callback}, {@code
  * partition.file}, {@code partition.producer}, {@code partition.ring}, {@code partition.settings},
- * {@code record}, {@code runtime}.
+ * {@code record}, {@code runtime}, {@code tier}.
  */
 @NullMarked
 package io.mortise.kernel.partition.core;

@@ -55,7 +55,7 @@ public final class ContiguousAppends {
      * Returns an empty batch, like the one Kafka leaves when compaction has removed all of its
      * records.
      */
-    private static ByteBuffer withoutRecords(long base, long next, int epoch) {
+    public static ByteBuffer withoutRecords(long base, long next, int epoch) {
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE);
         batch.putLong(BatchHeader.BASE_OFFSET, base);
         batch.putInt(BatchHeader.LENGTH, BatchHeader.SIZE - BatchHeader.OVERHEAD);

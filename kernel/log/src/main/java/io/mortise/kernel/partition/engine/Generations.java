@@ -179,8 +179,10 @@ public final class Generations {
         List<Generation> old = list().all();
         old.add(only);
         for (Generation one : old) {
-            HostedEngine hosted = engine(one.engine());
-            hosted.engine().deleteLog(name(hosted, one));
+            if (one.equals(only) || isRunning(one)) {
+                HostedEngine hosted = engine(one.engine());
+                hosted.engine().deleteLog(name(hosted, one));
+            }
         }
         if (only.number() == PartitionSettings.first(log.topic(), id.partition()).number()) {
             list = GenerationList.of(only);
@@ -188,6 +190,30 @@ public final class Generations {
             save(GenerationList.of(only));
         }
         return open(settings, epoch);
+    }
+
+    /**
+     * Returns true if the topic has left the partition's engine, and that is in memory or does not
+     * run. A copy cannot continue such a log.
+     */
+    public boolean isOnAbandonedEngine(PartitionSettings settings) throws IOException {
+        Generation active = list().active();
+        return active.number() < settings.generation()
+                && (!isRunning(active) || isNonPersistent(engine(active.engine())));
+    }
+
+    /** Returns true if the topic's current engine loses all its data at a restart. */
+    public boolean isInMemory(PartitionSettings settings) throws IOException {
+        return isNonPersistent(engine(settings.engine()));
+    }
+
+    private boolean isRunning(Generation one) throws IOException {
+        try {
+            engine(one.engine());
+            return true;
+        } catch (RefusedException _) {
+            return false;
+        }
     }
 
     private void openOlder(PartitionSettings settings, int epoch, List<Link> links)

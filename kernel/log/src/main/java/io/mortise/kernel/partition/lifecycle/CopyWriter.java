@@ -60,7 +60,12 @@ public final class CopyWriter implements AutoCloseable {
         this.listener = listener;
         this.baseEpoch = baseEpoch;
         this.lastEpoch = baseEpoch;
-        this.log = marker.exists() ? null : openIfValid();
+        boolean inMemory = generations.isInMemory(settings);
+        this.log =
+                marker.exists() || generations.isOnAbandonedEngine(settings) ? null : openIfValid();
+        if (log == null && inMemory) {
+            this.log = generations.recreate(settings, baseEpoch, 0);
+        }
     }
 
     private @Nullable GenerationChain openIfValid() throws IOException {
@@ -74,7 +79,10 @@ public final class CopyWriter implements AutoCloseable {
             }
             throw e;
         }
-        if (saved != null && saved.offset() > opened.endOffset() && !isInMemory(opened)) {
+        // A new node must not fill an engine that the topic has left.
+        boolean emptyOnOldEngine = opened.endOffset() == 0 && Generations.behind(opened, settings);
+        if (emptyOnOldEngine
+                || (saved != null && saved.offset() > opened.endOffset() && !isInMemory(opened))) {
             opened.close();
             return null;
         }
@@ -105,6 +113,17 @@ public final class CopyWriter implements AutoCloseable {
     /** Returns the offset of the next record to copy. Not defined if {@link #mustRebuild}. */
     public long endOffset() {
         return log == null ? Objects.requireNonNull(rebuild).startOffset() : log.endOffset();
+    }
+
+    /** Deletes the records below a start offset that the cluster has committed. */
+    public void deleteBelow(long offset) throws IOException {
+        GenerationChain open = log;
+        if (open == null || Math.min(offset, open.endOffset()) <= open.startOffset()) {
+            return;
+        }
+        long start = Math.min(offset, open.endOffset());
+        generations.drop(open, start);
+        open.advanceStart(start);
     }
 
     /**

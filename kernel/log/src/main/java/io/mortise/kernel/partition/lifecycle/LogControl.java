@@ -4,7 +4,6 @@
 package io.mortise.kernel.partition.lifecycle;
 
 import io.mortise.kernel.directory.LogDirectory;
-import io.mortise.kernel.partition.core.DamagedRange;
 import io.mortise.kernel.partition.core.EngineWriter;
 import io.mortise.kernel.partition.core.LogStateMachine;
 import io.mortise.kernel.partition.core.PartitionContext;
@@ -15,12 +14,10 @@ import io.mortise.kernel.partition.engine.Generations;
 import io.mortise.kernel.partition.engine.PlaceFile;
 import io.mortise.kernel.partition.producer.PartitionState;
 import io.mortise.kernel.partition.settings.PartitionSettings;
-import io.mortise.spi.Durability;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
-import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogStorage;
 
@@ -30,7 +27,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -67,10 +63,8 @@ public final class LogControl {
     private final PartitionContext context;
     private final LogId id;
 
-    /** The partition's epoch in the metadata. A replicated log leads with this plus the term. */
-    private final int baseEpoch;
-
-    private final StateFile stateFile;
+    private final LogOpening steps;
+    private final StateSnapshots snapshots;
     private final RebuildMarker rebuildMarker;
     private final Generations generations;
     private final EngineChange change;
@@ -83,7 +77,7 @@ public final class LogControl {
     private @Nullable GenerationChain storage;
 
     private long keptOffset = -1;
-    private int tries;
+    private volatile int tries;
     private int failures;
     private int nextEpoch;
 
@@ -99,11 +93,25 @@ public final class LogControl {
         this.listener = listener;
         this.context = context;
         this.id = log.info().logId();
-        this.baseEpoch = log.leaderEpoch();
-        this.stateFile = new StateFile(context.files(), id);
+        this.snapshots = new StateSnapshots(log, new StateFile(context.files(), id), lock);
         this.rebuildMarker = new RebuildMarker(context.files(), id);
         this.generations = new Generations(log.info(), context, engines);
+        Replication replication = context.replication();
+        this.steps =
+                replication == null
+                        ? new LocalOpening(log, snapshots, generations, context.epochs())
+                        : new ReplicaOpening(
+                                log,
+                                snapshots,
+                                generations,
+                                rebuildMarker,
+                                log.leaderEpoch(),
+                                replication);
         this.change = new EngineChange(log, context, this);
+    }
+
+    public StateSnapshots snapshots() {
+        return snapshots;
     }
 
     public Generations generations() {
@@ -150,10 +158,9 @@ public final class LogControl {
                 applySettings();
                 return;
             }
-            Replication replication = context.replication();
-            if (replication != null && replication.isCopying()) {
-                log.awaitOpening(
-                        new Refusal(Reason.NOT_READY, log.info().label() + " is being copied"));
+            Refusal blocker = steps.blocker();
+            if (blocker != null) {
+                log.awaitOpening(blocker);
                 return;
             }
             log.info().configure(PartitionSettings.of(log.info().topic()));
@@ -182,54 +189,33 @@ public final class LogControl {
         }
         try {
             if (!waitsForDirectory()) {
-                openNow(epoch);
+                boolean leads = openNow(epoch);
                 tries = 0;
-                if (context.isReplicated()) {
-                    promote();
-                } else {
+                if (leads || steps.promote()) {
                     listener.leadershipWon();
                 }
                 applySettings();
             }
         } catch (IOException | RuntimeException e) {
-            Replication replication = context.replication();
-            if (replication != null && e instanceof IncompleteReplica) {
-                awaitCopy(replication, String.valueOf(e.getMessage()));
-            } else if (replication != null && e.getCause() instanceof CorruptLogException) {
-                awaitCopy(replication, "is damaged: " + e.getCause().getMessage());
-            } else {
+            if (!steps.delegateOpenFailure(e)) {
                 openLater(epoch, e);
             }
         }
     }
 
-    /** A replica lacks records that the cluster has committed. */
-    private static final class IncompleteReplica extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        IncompleteReplica(String message) {
-            super(message);
-        }
-    }
-
-    private void awaitCopy(Replication replication, String problem) {
-        log.withoutStorage(new Refusal(Reason.CORRUPT, log.info().label() + " " + problem));
-        replication.incomplete(log + " " + problem);
-    }
-
     /** Opens the log of a node that {@linkplain Replication#isCopying is copying}. */
     public CopyWriter openForCopy() throws IOException {
         return callExclusively(
-                _ -> new CopyWriter(log.info(), context, generations, baseEpoch, listener));
+                _ ->
+                        new CopyWriter(
+                                log.info(), context, generations, steps.engineEpoch(), listener));
     }
 
     /** Makes a replicated log the leader, if it is open and this node leads the cluster. */
     public void promote() {
-        Replication replication = context.replication();
         lock.lock();
         try {
-            long term = replication == null ? Replication.NO_TERM : replication.term();
-            if (term != Replication.NO_TERM && log.promote(Math.toIntExact(baseEpoch + term))) {
+            if (steps.promote()) {
                 listener.leadershipWon();
             }
         } finally {
@@ -237,18 +223,14 @@ public final class LogControl {
         }
     }
 
-    /** Returns the epoch with which the engine opens a log. No later append has a lower one. */
+    /** See {@link LogOpening#engineEpoch}. */
     int openingEpoch() {
-        return context.isReplicated() ? baseEpoch : log.leaderEpoch();
+        return steps.engineEpoch();
     }
 
     /** Returns the configuration of the engine that receives the appends. */
     LogConfig engineConfig(GenerationChain open, PartitionSettings settings) {
-        Durability level =
-                context.isReplicated()
-                        ? generations.level(open.active().engine(), settings)
-                        : settings.durability();
-        return settings.logConfig(level, 0);
+        return settings.logConfig(steps.engineDurability(open, settings), 0);
     }
 
     /**
@@ -266,6 +248,11 @@ public final class LogControl {
         return false;
     }
 
+    /** Returns true if the last attempt to open the log has failed. Does not block. */
+    public boolean hasFailedToOpen() {
+        return tries > 0;
+    }
+
     /** Tries to open the log again after its directory has returned to service. */
     public void retry() {
         lock.lock();
@@ -277,15 +264,17 @@ public final class LogControl {
         }
     }
 
-    private void openNow(int epoch) throws IOException {
-        if (context.isReplicated() && rebuildMarker.exists()) {
-            throw new IncompleteReplica("has been copied only in part");
-        }
+    /** Returns true if the log leads. */
+    private boolean openNow(int epoch) throws IOException {
+        steps.requireOpenable();
         PartitionSettings settings = PartitionSettings.of(log.info().topic());
         GenerationChain opened = generations.open(settings, epoch);
         try {
             truncate(opened);
+            opened = steps.alignWithRoot(opened, settings, epoch);
             generations.drop(opened, opened.startOffset());
+            log.info().opened(opened.startOffset());
+            log.info().setInMemory(Generations.isNonPersistent(opened.active().engine()));
             log.info().configure(settings);
             boolean compacted = settings.compact() != null;
             long now = context.clock().wallMillis();
@@ -294,22 +283,9 @@ public final class LogControl {
             listener.opened(opened);
             storage = opened;
             log.offsetsReserved(generations.reserve(opened, opened.endOffset()));
-            EngineWriter writer = opened.active().engine().writer();
-            boolean moves = Generations.behind(opened, settings);
-            Replication replication = context.replication();
-            if (replication == null) {
-                int least = Math.max(epoch, state.epochs().latest() + 1);
-                log.lead(writer, opened, state, context.epochs().reserveAtLeast(least), moves);
-            } else {
-                long start = replication.checkpointed(id).start();
-                log.follow(writer, opened, state, start, moves);
-                // After a copy, a later entry may still show that these records were deleted.
-                if (opened.startOffset() > start
-                        && !Generations.isNonPersistent(opened.active().engine())) {
-                    replication.damaged(new DamagedRange(id, start, opened.startOffset(), ""));
-                }
-            }
+            boolean leads = steps.start(opened, state, epoch, Generations.behind(opened, settings));
             log.replayed(replay.bytes());
+            return leads;
         } catch (IOException | RuntimeException e) {
             storage = null;
             closeQuietly(opened);
@@ -318,35 +294,19 @@ public final class LogControl {
     }
 
     private PartitionState state(LogReplay replay, GenerationChain opened) throws IOException {
-        if (context.isReplicated() && Generations.isNonPersistent(opened.active().engine())) {
-            // The state file may have open transactions whose markers were lost with the records.
-            stateFile.delete();
-        }
-        PartitionState saved = stateFile.read();
-        requireCommittedRecords(opened, saved);
+        PartitionState saved = steps.savedState(opened);
         boolean ofLostBatches = saved != null && saved.offset() > opened.endOffset();
-        PartitionState state = replay.state(saved);
+        PartitionState state;
+        try {
+            state = replay.state(saved);
+        } catch (IOException e) {
+            throw steps.replayFailed(opened, e);
+        }
         if (ofLostBatches) {
             // Replace the stale snapshot, which would look valid once the log grows past it.
-            stateFile.write(state.encode());
+            snapshots.replace(state);
         }
         return state;
-    }
-
-    /** Checks that a replica reaches the offsets that it had forced before. */
-    private void requireCommittedRecords(GenerationChain opened, @Nullable PartitionState saved)
-            throws IncompleteReplica {
-        Replication replication = context.replication();
-        if (replication == null) {
-            return;
-        }
-        long forced =
-                Math.max(replication.checkpointed(id).end(), saved == null ? 0 : saved.offset());
-        if (opened.endOffset() < forced) {
-            throw new IncompleteReplica(
-                    "ends at offset %d, but the cluster has committed it up to offset %d"
-                            .formatted(opened.endOffset(), forced));
-        }
     }
 
     /** Truncates the log after a failure, so that batches whose write failed do not reappear. */
@@ -373,8 +333,10 @@ public final class LogControl {
         if (cause instanceof IOException) {
             suspectDirectories();
         }
+        int failed = tries + 1;
+        tries = failed;
         int most = context.options().reopenTries();
-        Reason reason = ++tries < most ? Reason.STORAGE_UNAVAILABLE : Reason.STORAGE_FAILED;
+        Reason reason = tries < most ? Reason.STORAGE_UNAVAILABLE : Reason.STORAGE_FAILED;
         if (tries < most) {
             LOG.warn("{}: cannot be opened (attempt {} of {}); retrying", log, tries, most, cause);
         } else if (tries == most) {
@@ -429,10 +391,7 @@ public final class LogControl {
      *     failure counts as consecutive, and consecutive failures delay the reopening
      */
     public void failed(Refusal why, boolean proven) {
-        Replication replication = context.replication();
-        if (replication != null) {
-            // Reopening only this log would assign offsets again that the cluster may commit.
-            replication.failed("the storage of " + log + " failed");
+        if (steps.delegateWriteFailure()) {
             return;
         }
         lock.lock();
@@ -507,7 +466,7 @@ public final class LogControl {
     private void closeNow(Refusal why) {
         GenerationChain open = storage;
         if (open != null) {
-            write(log.takeSnapshot(true));
+            snapshots.writeLast();
             saveEndOffset(open);
         }
         if (opening) {
@@ -540,7 +499,7 @@ public final class LogControl {
         lock.lock();
         try {
             generations.delete();
-            stateFile.delete();
+            snapshots.delete();
             rebuildMarker.delete();
             listener.deleted();
             context.damage().forget(id);
@@ -568,74 +527,6 @@ public final class LogControl {
         }
     }
 
-    /** Writes the state file if a snapshot is due and all batches that it covers are durable. */
-    public void snapshot() {
-        lock.lock();
-        try {
-            write(log.takeSnapshot(false));
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /**
-     * Tries to bring the state file up to the offset {@code wanted}. Compaction must not pass the
-     * state file's offset, because it may remove transaction markers that a replay from an older
-     * snapshot needs; their transactions would then stay open.
-     *
-     * @return the offset of the state file, which is below {@code wanted} until a newer snapshot is
-     *     durable
-     */
-    public long snapshotUpTo(long wanted) {
-        lock.lock();
-        try {
-            if (stateFile.offset() < wanted) {
-                log.requestSnapshot();
-                write(log.takeSnapshot(false));
-            }
-            return stateFile.offset();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Returns the contents of the state file, or null if there is none. */
-    public @Nullable PartitionState savedState() throws IOException {
-        return callExclusively(_ -> stateFile.read());
-    }
-
-    /**
-     * Forgets the aborted transactions with the given markers, which have no batches left. They
-     * must leave the state file before the markers are removed. Otherwise a reopening would restore
-     * them, and later records of their producers would be treated as aborted.
-     */
-    public void forget(Set<Long> markerOffsets) throws IOException {
-        lock.lock();
-        try {
-            PartitionState saved = log.forget(markerOffsets) ? stateFile.read() : null;
-            if (saved != null && saved.transactions().forget(markerOffsets)) {
-                stateFile.write(saved.encode());
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private void write(byte @Nullable [] state) {
-        if (state == null) {
-            return;
-        }
-        try {
-            stateFile.write(state);
-        } catch (IOException e) {
-            LOG.warn(
-                    "Cannot write the state file of {}; the next opening will replay more of the"
-                            + " log",
-                    log,
-                    e);
-        }
-    }
-
     // Applying topic settings.
 
     /** Applies the topic's settings after they have changed. */
@@ -658,6 +549,7 @@ public final class LogControl {
             change.begin(open);
             return;
         }
+        log.info().setInMemory(Generations.isNonPersistent(open.active().engine()));
         try {
             open.configure(engineConfig(open, settings));
             log.info().configure(settings);

@@ -70,8 +70,8 @@ final class LogReplay {
             state.forgetOpenTransactions();
         }
         replay(state, Math.max(start, Math.min(state.offset(), end)), end);
-        state.epochs().advanceStart(start);
-        state.transactions().advanceStart(start);
+        state.epochs().advanceStart(log.firstStoredOffset(start));
+        state.transactions().advanceStart(log.firstStoredOffset(start));
         return new PartitionState(end, state.epochs(), state.producers(), state.transactions());
     }
 

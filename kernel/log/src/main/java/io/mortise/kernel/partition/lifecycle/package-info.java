@@ -5,7 +5,7 @@
  *
  * <p>Imports {@code directory}, {@code partition.core}, {@code partition.engine}, {@code
  * partition.file}, {@code partition.producer}, {@code partition.read}, {@code partition.settings},
- * {@code record}.
+ * {@code tier}.
  */
 @NullMarked
 package io.mortise.kernel.partition.lifecycle;

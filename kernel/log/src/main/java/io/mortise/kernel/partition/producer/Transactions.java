@@ -112,6 +112,13 @@ public final class Transactions {
     /** Forgets the markers below {@code offset}, and the transactions that they aborted. */
     public void advanceStart(long offset) {
         markers.advanceStart(offset);
+        forgetAbortedBelow(offset);
+    }
+
+    /**
+     * Forgets the transactions that were aborted below an offset, whose records no reader can get.
+     */
+    public void forgetAbortedBelow(long offset) {
         if (!aborted.isEmpty()) {
             aborted.removeIf(one -> one.markerOffset() < offset);
         }

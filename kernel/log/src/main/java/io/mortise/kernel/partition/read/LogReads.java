@@ -38,10 +38,12 @@ public final class LogReads {
 
     private final LogStateMachine log;
     private final PartitionContext context;
+    private final ColdReads cold;
 
     public LogReads(LogStateMachine log, PartitionContext context) {
         this.log = log;
         this.context = context;
+        this.cold = new ColdReads(log, context);
     }
 
     public void read(
@@ -65,7 +67,7 @@ public final class LogReads {
     /** Returns the batches if the engine can provide them without blocking, and null otherwise. */
     private @Nullable FetchedBatches readIfReady(long offset, int maxBytes, Visibility visibility) {
         long limit = log.visibleEnd(visibility);
-        if (offset < log.logStartOffset()
+        if (offset < log.localStartOffset()
                 || offset >= limit
                 || !(log.storage() instanceof ImmediateReads able)) {
             return null;
@@ -140,6 +142,11 @@ public final class LogReads {
         }
         checkRange(offset);
         long limit = log.visibleEnd(visibility);
+        long coldEnd = Math.min(limit, log.info().coldEnd());
+        if (offset < coldEnd) {
+            return new StoredBatches(
+                    cold.read(offset, coldEnd, maxBytes), context.memory().allocator());
+        }
         try {
             if (offset > storage.endOffset()) {
                 return null;
@@ -151,6 +158,9 @@ public final class LogReads {
             slice.close();
             return null;
         } catch (IOException | IllegalStateException e) {
+            if (offset < log.info().coldEnd()) {
+                return null; // The local copy was deleted during the read.
+            }
             throw new RefusedException(refusal(offset, storage, e));
         }
     }
@@ -216,6 +226,10 @@ public final class LogReads {
                         log,
                         offset,
                         e);
+                Replication replication = context.replication();
+                if (replication != null) {
+                    replication.readFailed(log.info().logId(), offset, e);
+                }
                 yield cannotRead(Reason.STORAGE_FAILED);
             }
         };
@@ -234,7 +248,7 @@ public final class LogReads {
         context.scheduler()
                 .execute(
                         () -> {
-                            var search = new TimestampSearch(log, this, context);
+                            var search = new TimestampSearch(log, this, cold, context);
                             Refusal refusal = ask(search, question);
                             complete(executor, callback, search, refusal);
                         });

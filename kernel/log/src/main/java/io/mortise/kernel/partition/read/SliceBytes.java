@@ -37,13 +37,25 @@ public final class SliceBytes {
     }
 
     private static ByteBuffer read(StorageFile file, long position, int length) throws IOException {
-        var bytes = ByteBuffer.allocate(length);
+        return read(file, position, ByteBuffer.allocate(length));
+    }
+
+    /** Copies a part into a buffer that has exactly its size. */
+    public static void copy(LogSlice.Part part, ByteBuffer target) throws IOException {
+        switch (part) {
+            case LogSlice.Memory memory -> target.put(memory.bytes().duplicate());
+            case LogSlice.Region region -> read(region.file(), region.position(), target);
+        }
+    }
+
+    private static ByteBuffer read(StorageFile file, long position, ByteBuffer bytes)
+            throws IOException {
         while (bytes.hasRemaining()) {
             if (file.read(bytes, position + bytes.position()) < 0) {
                 throw new EOFException(
                         file.path()
                                 + " is shorter than the expected "
-                                + (position + length)
+                                + (position + bytes.limit())
                                 + " bytes");
             }
         }

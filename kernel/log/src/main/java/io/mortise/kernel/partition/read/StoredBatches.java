@@ -4,9 +4,12 @@
 package io.mortise.kernel.partition.read;
 
 import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.storage.LogSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -68,5 +71,10 @@ final class StoredBatches implements FetchedBatches {
             }
         }
         slice.close();
+    }
+
+    @Override
+    public @Nullable List<Partition.AbortedTransaction> abortedTransactions() {
+        return null;
     }
 }

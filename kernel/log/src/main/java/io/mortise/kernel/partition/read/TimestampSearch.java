@@ -32,15 +32,17 @@ final class TimestampSearch {
 
     private final LogStateMachine log;
     private final LogReads reads;
+    private final ColdReads cold;
     private final PartitionContext context;
     private final RecordCursor cursor = new RecordCursor();
     private long offset = -1;
     private long timestampMillis = -1;
     private int leaderEpoch = -1;
 
-    TimestampSearch(LogStateMachine log, LogReads reads, PartitionContext context) {
+    TimestampSearch(LogStateMachine log, LogReads reads, ColdReads cold, PartitionContext context) {
         this.log = log;
         this.reads = reads;
+        this.cold = cold;
         this.context = context;
     }
 
@@ -58,8 +60,12 @@ final class TimestampSearch {
     }
 
     void firstAtOrAfter(long wanted) throws IOException {
-        long from = log.logStartOffset();
-        for (LogExtent extent : extents()) {
+        List<LogExtent> local = extents();
+        long from = log.localStartOffset();
+        if (scanCold(from, wanted, (batches, at) -> lookInside(batches, at, wanted))) {
+            return;
+        }
+        for (LogExtent extent : local) {
             if (extent.maxTimestampMillis() >= wanted) {
                 break;
             }
@@ -70,7 +76,8 @@ final class TimestampSearch {
 
     void greatest() throws IOException {
         List<LogExtent> stored = extents();
-        long storedEnd = log.logStartOffset();
+        long localStart = log.localStartOffset();
+        long storedEnd = localStart;
         List<LogExtent> likeliestFirst = new ArrayList<>(stored);
         likeliestFirst.sort(Comparator.comparingLong(LogExtent::maxTimestampMillis).reversed());
         for (LogExtent extent : likeliestFirst) {
@@ -79,10 +86,51 @@ final class TimestampSearch {
             boolean earlier =
                     extent.maxTimestampMillis() == timestampMillis && extent.baseOffset() < offset;
             if (extent.maxTimestampMillis() >= 0 && (may || earlier)) {
-                scan(extent.baseOffset(), extent.endOffset(), this::keepGreatest);
+                scan(
+                        Math.max(localStart, extent.baseOffset()),
+                        extent.endOffset(),
+                        this::keepGreatest);
             }
         }
         scan(storedEnd, log.highWatermark(), this::keepGreatest);
+        greatestInCold(localStart);
+    }
+
+    /**
+     * The index's highest timestamp may be that of a deleted record, so the search widens until it
+     * finds one.
+     */
+    private void greatestInCold(long end) throws IOException {
+        long highest = log.info().remoteRoot().manifest().maxTimestamp();
+        BatchLook look =
+                (batches, at) -> {
+                    keepGreatest(batches, at);
+                    return timestampMillis == highest && offset < end;
+                };
+        long wanted = highest;
+        while (!scanCold(end, Math.max(wanted, timestampMillis), look)
+                && wanted > Math.max(0, timestampMillis)) {
+            wanted -= Math.min(wanted, highest - wanted + 1);
+        }
+    }
+
+    /**
+     * Scans the blocks below {@code end} that reach a timestamp. Returns true if {@code look} ended
+     * the search.
+     */
+    private boolean scanCold(long end, long wanted, BatchLook look) throws IOException {
+        long from = log.logStartOffset();
+        while (from < end) {
+            LogExtent block = cold.findBlock(from, wanted);
+            if (block == null) {
+                return false;
+            }
+            if (scan(block.baseOffset(), Math.min(end, block.endOffset()), look)) {
+                return true;
+            }
+            from = block.endOffset();
+        }
+        return false;
     }
 
     private List<LogExtent> extents() {
@@ -93,17 +141,18 @@ final class TimestampSearch {
         return storage.extents();
     }
 
-    private void scan(long from, long to, BatchLook look) throws IOException {
+    private boolean scan(long from, long to, BatchLook look) throws IOException {
         long next = Math.max(from, log.logStartOffset());
         long end = Math.min(to, log.highWatermark());
         while (next < end) {
             try (FetchedBatches read = reads.readNow(next, READ_BYTES, Visibility.COMMITTED)) {
                 if (read.sizeInBytes() == 0 || look(read, look)) {
-                    return;
+                    return read.sizeInBytes() > 0;
                 }
                 next = read.nextOffset();
             }
         }
+        return false;
     }
 
     private static boolean look(FetchedBatches read, BatchLook look) throws IOException {

@@ -3,7 +3,8 @@
 /**
  * Reads and timestamp searches that may need the storage engine.
  *
- * <p>Imports {@code partition.callback}, {@code partition.core}, {@code record}.
+ * <p>Imports {@code partition.callback}, {@code partition.core}, {@code partition.engine}, {@code
+ * record}, {@code tier}.
  */
 @NullMarked
 package io.mortise.kernel.partition.read;

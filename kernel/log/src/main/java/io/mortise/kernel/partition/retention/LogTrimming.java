@@ -13,6 +13,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.storage.LogExtent;
 import io.mortise.spi.storage.LogFailedException;
 import io.mortise.spi.storage.LogStorage;
 
@@ -22,8 +23,10 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -40,6 +43,7 @@ public final class LogTrimming {
     private static final Logger LOG = LoggerFactory.getLogger(LogTrimming.class);
 
     private static final long ENGINE_RETRY_NANOS = 250_000_000;
+    private static final long MAX_THINNING_DELAY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final LogStateMachine log;
     private final LogControl control;
@@ -109,8 +113,8 @@ public final class LogTrimming {
     /**
      * Permanently deletes the records below {@code offset}.
      *
-     * @param done receives a refusal, or null on success; on a single node, before this method
-     *     returns
+     * @param done receives a refusal, or null on success; on a single node without tiering, before
+     *     this method returns
      */
     public void advanceStart(long offset, Consumer<@Nullable Refusal> done) {
         Replication replication = context.replication();
@@ -120,6 +124,8 @@ public final class LogTrimming {
             done.accept(null);
         } else if (offset > log.highWatermark()) {
             done.accept(beyondHighWatermark(offset));
+        } else if (replication == null && log.info().isTiered()) {
+            advanceRoot(offset, done);
         } else if (replication == null) {
             done.accept(deleteBelow(offset));
         } else {
@@ -128,6 +134,49 @@ public final class LogTrimming {
                     .whenComplete(
                             (_, failure) -> done.accept(failure == null ? null : notCommitted()));
         }
+    }
+
+    /**
+     * The engine of a tiered log may begin later than the log, so the root stores the start offset.
+     */
+    private void advanceRoot(long offset, Consumer<@Nullable Refusal> done) {
+        if (offset > log.writtenOffset()) {
+            done.accept(notWritten(offset));
+            return;
+        }
+        context.remoteLogs()
+                .commitStart(id, offset)
+                .whenCompleteAsync(
+                        (_, failure) ->
+                                done.accept(
+                                        failure == null
+                                                ? followRoot()
+                                                : new Refusal(
+                                                        Reason.METADATA_UNAVAILABLE,
+                                                        log.info().label()
+                                                                + ": the start offset cannot be"
+                                                                + " stored. Try again")),
+                        context.scheduler()::execute);
+    }
+
+    /** Applies the start offset in the root of a single node's log. */
+    @Nullable Refusal followRoot() {
+        long start = log.info().remoteRoot().start();
+        if (start <= log.logStartOffset()) {
+            return null;
+        }
+        log.startAdvanced(start);
+        holds.onStartAdvanced(start);
+        return deleteBelow(start);
+    }
+
+    private Refusal notWritten(long offset) {
+        return new Refusal(
+                Reason.BUSY,
+                log.info().label()
+                        + ": cannot delete the records below offset "
+                        + offset
+                        + " because some are not written yet. Try again");
     }
 
     private Refusal beyondHighWatermark(long offset) {
@@ -194,29 +243,36 @@ public final class LogTrimming {
      * before that keeps the batches until retention or a later thinning deletes them.
      */
     public void applyThinning(Replication.Range range, long[] needed) {
-        context.scheduler().schedule(() -> thin(range, needed), ENGINE_RETRY_NANOS);
+        scheduleThinning(range, needed, ENGINE_RETRY_NANOS);
     }
 
-    private void thin(Replication.Range range, long[] needed) {
+    private void scheduleThinning(Replication.Range range, long[] needed, long delayNanos) {
+        context.scheduler().schedule(() -> thin(range, needed, delayNanos), delayNanos);
+    }
+
+    private void thin(Replication.Range range, long[] needed, long delayNanos) {
         LogStorage open = log.storage();
         if (open == null || !log.isOpen()) {
             return;
         }
         // The state file must cover the range, or a restart could lose the start of an epoch.
-        if (control.snapshotUpTo(range.end()) < range.end() || !rewrites.tryBegin()) {
-            applyThinning(range, needed);
+        if (control.snapshots().writeUpTo(range.end()) < range.end() || !rewrites.tryBegin()) {
+            scheduleThinning(range, needed, delayNanos);
             return;
         }
         try {
-            long start = Math.max(range.start(), log.logStartOffset());
+            long start = Math.max(range.start(), log.localStartOffset());
             ExtentThinning.run(this, open, start, range.end(), needed);
         } catch (IOException | RuntimeException e) {
-            if (log.isOpen() && log.logStartOffset() <= range.start()) {
-                LOG.warn(
-                        "Cannot delete acknowledged messages of {} below offset {}",
-                        log,
-                        range.end(),
-                        e);
+            if (log.isOpen() && log.localStartOffset() < range.end()) {
+                if (log.localStartOffset() <= range.start()) {
+                    LOG.warn(
+                            "Cannot delete acknowledged messages of {} below offset {}; retrying",
+                            log,
+                            range.end(),
+                            e);
+                }
+                scheduleThinning(range, needed, Math.min(MAX_THINNING_DELAY_NANOS, 2 * delayNanos));
             }
         } finally {
             rewrites.end();
@@ -249,12 +305,7 @@ public final class LogTrimming {
             return beyondHighWatermark(offset); // the log was reopened meanwhile
         }
         if (offset > open.endOffset()) {
-            return new Refusal(
-                    Reason.BUSY,
-                    log.info().label()
-                            + ": cannot delete the records below offset "
-                            + offset
-                            + " because some are not written yet. Try again");
+            return notWritten(offset);
         }
         try {
             control.generations().drop(open, offset);
@@ -291,7 +342,7 @@ public final class LogTrimming {
             return -1;
         }
         long end = Math.min(log.highWatermark(), open.endOffset());
-        long byExtents = Retention.newStart(open.extents(), settings, end, nowMillis);
+        long byExtents = Retention.newStart(extents(open), settings, end, nowMillis);
         long wanted = Math.min(end, Math.max(byExtents, overdue(open, byExtents, end, nowMillis)));
         long offset = holds.allowed(wanted);
         if (offset > log.logStartOffset()) {
@@ -301,8 +352,39 @@ public final class LogTrimming {
         return wanted;
     }
 
+    /**
+     * Returns the engine's extents, after one for all records that are only in the object store.
+     */
+    private List<LogExtent> extents(LogStorage open) {
+        List<LogExtent> local = open.extents();
+        long coldEnd = log.info().coldEnd();
+        if (coldEnd <= log.logStartOffset()) {
+            return local;
+        }
+        var manifest = log.info().remoteRoot().manifest();
+        List<LogExtent> all = new ArrayList<>();
+        all.add(
+                new LogExtent(
+                        log.logStartOffset(), coldEnd, manifest.bytes(), manifest.maxTimestamp()));
+        all.addAll(local);
+        return all;
+    }
+
+    /**
+     * Deletes the records of expired objects that no hold protects, and has the others rescued.
+     *
+     * @param done as for {@link #advanceStart}
+     */
+    public void expireBelow(long wanted, Consumer<@Nullable Refusal> done) {
+        holds.rescue(wanted);
+        advanceStart(holds.allowed(wanted), done);
+    }
+
     private long overdue(LogStorage open, long byExtents, long end, long nowMillis) {
         long start = Math.max(byExtents, log.logStartOffset());
+        if (start < log.info().coldEnd()) {
+            return -1;
+        }
         synchronized (overdue) {
             try {
                 return overdue.newStart(open, log.info().settings(), start, end, nowMillis);

@@ -4,6 +4,7 @@
 package io.mortise.kernel.partition.ring;
 
 import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.record.BatchHeader;
 
 import org.jspecify.annotations.Nullable;
@@ -124,5 +125,10 @@ public final class CachedBatches implements FetchedBatches {
             parts.add(part(chunk, 0, last));
             return true;
         }
+    }
+
+    @Override
+    public @Nullable List<Partition.AbortedTransaction> abortedTransactions() {
+        return null;
     }
 }

@@ -4,6 +4,9 @@
 package io.mortise.kernel.partition.ring;
 
 import io.mortise.spi.broker.FetchedBatches;
+import io.mortise.spi.broker.Partition;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -27,5 +30,10 @@ public record EmptyBatches(long baseOffset) implements FetchedBatches {
     @Override
     public void close() {
         // There are no resources to release.
+    }
+
+    @Override
+    public @Nullable List<Partition.AbortedTransaction> abortedTransactions() {
+        return null;
     }
 }

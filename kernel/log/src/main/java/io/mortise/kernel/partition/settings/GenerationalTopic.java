@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.partition.settings;
 
+import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.broker.Topic;
 
 /**
@@ -20,4 +21,13 @@ public interface GenerationalTopic extends Topic {
 
     /** Returns true if the setting was configured explicitly, for this topic or for all topics. */
     boolean chosen(String key);
+
+    default TierSettings tierSettings() {
+        return TierSettings.OFF;
+    }
+
+    /** Returns the committed root of a partition. */
+    default RemoteRoot remoteRoot(int partition) {
+        return RemoteRoot.NONE;
+    }
 }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.partition.settings;
 
+import io.mortise.kernel.tier.RemoteRoot;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -14,6 +15,13 @@ public final class PartitionInfo {
     private final Topic topic;
     private final LogId id;
     private volatile PartitionSettings settings;
+
+    /**
+     * The engine's start offset when a tiered log was opened. It exceeds the root's after a loss.
+     */
+    private volatile long openedLocalStart;
+
+    private volatile boolean inMemory;
 
     public PartitionInfo(Topic topic, LogId id, PartitionSettings settings) {
         this.topic = topic;
@@ -36,6 +44,47 @@ public final class PartitionInfo {
 
     public void configure(PartitionSettings changed) {
         settings = changed;
+    }
+
+    /** Notes whether the engine that receives the appends keeps them only in memory. */
+    public void setInMemory(boolean onlyInMemory) {
+        inMemory = onlyInMemory;
+    }
+
+    /**
+     * Returns the topic's settings. A log in memory ignores them, because they are only defaults.
+     */
+    public TierSettings tierSettings() {
+        return !inMemory && topic instanceof GenerationalTopic it
+                ? it.tierSettings()
+                : TierSettings.OFF;
+    }
+
+    public RemoteRoot remoteRoot() {
+        return topic instanceof GenerationalTopic it
+                ? it.remoteRoot(id.partition())
+                : RemoteRoot.NONE;
+    }
+
+    /** Returns true if records of the partition are in the object store, or are going to be. */
+    public boolean isTiered() {
+        return tierSettings().uploads() || remoteRoot().hasRecords();
+    }
+
+    /** Returns the offset below which reads must not go to the engine. */
+    public long coldEnd() {
+        return Math.max(openedLocalStart, remoteRoot().localStart());
+    }
+
+    /** Notes the start offset of an engine's log that has just been opened. */
+    public void opened(long engineStart) {
+        openedLocalStart = remoteRoot().hasRecords() ? engineStart : 0;
+    }
+
+    /** Returns the first offset that either the object store or the engine has. */
+    public long firstStoredOffset(long engineStart) {
+        RemoteRoot root = remoteRoot();
+        return root.hasRecords() ? Math.min(root.start(), engineStart) : engineStart;
     }
 
     /** Names the partition in messages for clients, which know their tenant. */

@@ -95,6 +95,25 @@ public record PartitionSettings(
         return timestampMillis >= 0 && timestampMillis - nowMillis <= timestampAfterMaxMillis;
     }
 
+    /** Returns the settings by which records leave the local disk. */
+    public PartitionSettings withLocalRetention(TierSettings tier) {
+        return new PartitionSettings(
+                generation,
+                engine,
+                durability,
+                maxBatchBytes,
+                maxPayloadBytes,
+                logAppendTime,
+                timestampAfterMaxMillis,
+                tier.localRetentionMillis(),
+                tier.localRetentionBytes(),
+                -1,
+                segmentBytes,
+                segmentMillis,
+                true,
+                compact);
+    }
+
     public LogConfig logConfig(Durability level, long startOffset) {
         return new LogConfig(level, segmentBytes, startOffset);
     }

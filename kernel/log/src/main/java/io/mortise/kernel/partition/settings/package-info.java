@@ -3,7 +3,7 @@
 /**
  * The identity of a partition, its settings from the topic, and the options of the node.
  *
- * <p>Imports no other package of the kernel.
+ * <p>Imports {@code tier}.
  */
 @NullMarked
 package io.mortise.kernel.partition.settings;

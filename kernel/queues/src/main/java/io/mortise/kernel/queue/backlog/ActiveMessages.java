@@ -447,7 +447,7 @@ public final class ActiveMessages extends MessageSource {
             }
             return true;
         }
-        return hands && hand(from, record);
+        return hands && (hand(from, record) || dispatcher().skip(from, record));
     }
 
     /**
@@ -469,9 +469,7 @@ public final class ActiveMessages extends MessageSource {
             from.remove(record.offset());
             endDispatchTime(record);
         }
-        if (taken && !inFlight.has(record.offset())) {
-            done(record.offset()); // No consumer is authorized to read the message.
-        }
+
         return taken;
     }
 

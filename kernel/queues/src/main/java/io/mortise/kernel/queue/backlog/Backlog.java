@@ -208,7 +208,18 @@ public final class Backlog extends QueueStateWriter.Entry {
      * Returns true if the read position should be stored, so that recovery has less to read again.
      */
     public boolean lookDue() {
-        return idle() ? !changes.idle() : changes.lookDue(progress.looked());
+        return idle()
+                ? !changes.idle()
+                : changes.lookDue(progress.looked()) || isStoredPositionUploaded();
+    }
+
+    /** A recovery from there would have to wait for the object store. */
+    private boolean isStoredPositionUploaded() {
+        Feed feed = progress.feed();
+        return feed != null
+                && !progress.behind()
+                && changes.storedPosition()
+                        < Math.min(progress.looked(), feed.partition().remoteEndOffset());
     }
 
     /**
@@ -222,6 +233,6 @@ public final class Backlog extends QueueStateWriter.Entry {
     /** Returns true if a snapshot should be written instead of a delta. */
     boolean isSnapshotDue() {
         long left = active.size() + (dead == null ? 0 : dead.size());
-        return changes.wholeDue(left, progress.looked());
+        return changes.wholeDue(left, progress.looked()) || isStoredPositionUploaded();
     }
 }

@@ -8,6 +8,7 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.queue.core.QueueState;
 import io.mortise.kernel.queue.executor.IdlePartition;
 import io.mortise.kernel.queue.store.StoredQueue.PartitionState;
+import io.mortise.spi.broker.Partition;
 
 import org.jspecify.annotations.Nullable;
 
@@ -165,6 +166,18 @@ public final class Backlogs {
     /** Returns true if the queue still has to read older records of some partition. */
     public boolean anyBehind() {
         return busy.values().stream().anyMatch(it -> it.progress().behind());
+    }
+
+    /** Returns true if the queue must read from the object store to know all its messages. */
+    public boolean anyCold() {
+        return busy.values().stream().anyMatch(it -> it.progress().behind() && isCold(it));
+    }
+
+    private boolean isCold(Backlog backlog) {
+        Partition partition = queue.executor().partition(backlog.key());
+        return partition != null
+                && Math.max(backlog.progress().looked(), partition.logStartOffset())
+                        < partition.localStartOffset();
     }
 
     /** Recreates the backlogs of idle partitions whose topic was deleted, for cleanup. */

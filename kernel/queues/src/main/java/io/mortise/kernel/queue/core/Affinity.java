@@ -13,21 +13,21 @@ import io.netty.buffer.ByteBuf;
  * the consumer with the highest score for its key. A score depends only on the key and the client
  * id, so a member that joins or leaves moves only its own keys, and a restart moves none.
  *
- * @param strategy any but {@link ShareStrategy#ROUND_ROBIN}
+ * @param strategy with {@link ShareStrategy#ROUND_ROBIN}, scores are not used
  * @param clientHash the hash code of the consumer's client id
  */
 public record Affinity(ShareStrategy strategy, int clientHash) {
     private static final char ORIGIN = HeaderNames.ORIGIN.charAt(HeaderNames.ORIGIN.length() - 1);
 
     /** Returns the key of a message under this strategy. */
-    int key(RecordView record) {
+    public int key(RecordView record) {
         ByteBuf publisher =
                 strategy == ShareStrategy.HASH_CLIENT_ID ? record.reserved(ORIGIN) : null;
         return publisher == null ? record.address().hashCode() : publisher.hashCode();
     }
 
     /** Returns this consumer's score for a key. Among equal scores, the oldest consumer wins. */
-    long score(int key) {
+    public long score(int key) {
         if (strategy == ShareStrategy.STICKY) {
             return 0;
         }

@@ -10,7 +10,6 @@ import io.mortise.kernel.timer.TimerService;
 import io.mortise.kernel.timer.TimerWheel;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
-import io.mortise.spi.broker.Address;
 import io.mortise.spi.queue.ConsumerSpec;
 
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     private final QueueState queue;
     private final boolean forDead;
     private final ConsumerEndpoint end;
-    private final Predicate<Address> readable;
+    private final Predicate<RecordView> accepts;
     private final @Nullable Affinity affinity;
     private final UnsettledMessages unsettled = new UnsettledMessages();
     private final ArrayDeque<DeliveryBatch> underWay = new ArrayDeque<>(2);
@@ -77,20 +76,20 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
      * Creates the queue-side state of a consumer.
      *
      * @param forDead true if the consumer receives dead letters
-     * @param readable tests whether the consumer is authorized to read an address
+     * @param accepts tests whether the consumer may read a message and can take its size
      * @param affinity null if consumers take turns
      */
     public AttachedConsumer(
             QueueState queue,
             boolean forDead,
             ConsumerEndpoint end,
-            Predicate<Address> readable,
+            Predicate<RecordView> accepts,
             @Nullable Affinity affinity) {
         this.affinity = affinity;
         this.queue = queue;
         this.forDead = forDead;
         this.end = end;
-        this.readable = readable;
+        this.accepts = accepts;
         this.prefetch = end.spec().prefetch();
     }
 
@@ -114,6 +113,7 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
     /** Registers this consumer with its dispatcher. */
     public void attach() {
         dispatcher().consumers().attach(this);
+        dispatcher().offerSkippedAgain();
         dispatcher().scheduleDispatchIfWaiting();
     }
 
@@ -369,8 +369,8 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         return !closed && (takes() || (!cancelled && unsettled.size() < prefetch));
     }
 
-    boolean mayRead(Address address) {
-        return readable.test(address);
+    boolean accepts(RecordView record) {
+        return accepts.test(record);
     }
 
     /** Returns true if a single-message request is pending. */
@@ -440,10 +440,15 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
         dispatcher().scheduleDispatch();
     }
 
-    /** Completes the pending single-message requests with an empty result. */
-    void answer() {
+    /** Returns true if a single-message request has searched the log and is still pending. */
+    boolean awaitsAnswer() {
+        return answered < lookedUp;
+    }
+
+    /** See {@link Consumers#answer}. */
+    void answer(@Nullable Refusal refusal) {
         for (; answered < lookedUp; answered++) {
-            end.execute(end::nothingReady);
+            end.execute(() -> end.nothingReady(refusal));
         }
     }
 

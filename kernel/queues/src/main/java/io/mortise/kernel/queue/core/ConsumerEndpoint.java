@@ -162,9 +162,14 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
         }
     }
 
-    void nothingReady() {
-        if (!closed && !cancelled) {
+    void nothingReady(@Nullable Refusal cause) {
+        if (closed || cancelled) {
+            return;
+        }
+        if (cause == null) {
             listener.empty();
+        } else {
+            listener.unavailable(cause);
         }
     }
 

@@ -211,8 +211,7 @@ public final class Consumers {
     /**
      * Delivers a message to the next available consumer.
      *
-     * @return false if the message has to wait; true if it was delivered or no consumer is
-     *     authorized to read it
+     * @return false if the message has to wait
      */
     public boolean hand(MessageSource source, RecordView record) {
         if (!room()) {
@@ -220,15 +219,13 @@ public final class Consumers {
         }
         if (affinity != null) {
             AttachedConsumer chosen = choose(affinity.key(record), record);
-            return chosen == null
-                    ? nobodyMayRead(record)
-                    : mayGet(chosen) && give(chosen, source, record);
+            return chosen != null && mayGet(chosen) && give(chosen, source, record);
         }
         for (ArrayDeque<AttachedConsumer> equals : free.values()) {
             for (int i = equals.size(); i > 0; i--) {
                 AttachedConsumer next = equals.remove();
                 boolean room = mayGet(next);
-                boolean gets = room && next.mayRead(record.address());
+                boolean gets = room && next.accepts(record);
                 if (gets && !give(next, source, record)) {
                     equals.addFirst(next);
                     return false;
@@ -242,7 +239,7 @@ public final class Consumers {
                 }
             }
         }
-        return nobodyMayRead(record);
+        return false;
     }
 
     /** Returns the authorized consumer with the highest score, whether or not it has capacity. */
@@ -253,9 +250,7 @@ public final class Consumers {
             AttachedConsumer each = all.get(i);
             Affinity own = each.affinity();
             long score = own == null ? Long.MIN_VALUE : own.score(key);
-            if ((best == null || score > bestScore)
-                    && each.counted()
-                    && each.mayRead(record.address())) {
+            if ((best == null || score > bestScore) && each.counted() && each.accepts(record)) {
                 best = each;
                 bestScore = score;
             }
@@ -290,9 +285,10 @@ public final class Consumers {
         }
     }
 
-    private boolean nobodyMayRead(RecordView record) {
+    /** Returns true if no consumer would get a message even if all had capacity. */
+    boolean nobodyAccepts(RecordView record) {
         for (AttachedConsumer each : all) {
-            if (each.mayRead(record.address())) {
+            if ((each.counted() || each.takes()) && each.accepts(record)) {
                 return false;
             }
         }
@@ -307,10 +303,20 @@ public final class Consumers {
         touched.clear();
     }
 
-    /** Completes the pending single-message requests with an empty result. */
-    void answer() {
+    /** Returns true if {@link #answer} would complete a request. */
+    boolean awaitAnswer() {
         for (int i = 0; i < all.size(); i++) {
-            all.get(i).answer();
+            if (all.get(i).awaitsAnswer()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Completes the pending single-message requests with a refusal, or with an empty result. */
+    void answer(@Nullable Refusal refusal) {
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).answer(refusal);
         }
     }
 

@@ -4,8 +4,11 @@
 package io.mortise.kernel.queue.core;
 
 import io.mortise.kernel.delivery.feed.BacklogMerge;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.DeathReason;
 
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,9 @@ public final class Dispatcher {
     private static final long PAUSE_NANOS = 1_000_000;
     private static final int NOT_MERGING = -1;
 
+    /** A request for one message waits about 3 s for a partition that may be opening. */
+    private static final int MAX_PAUSES_FOR_PARTITION = 3_000;
+
     private final QueueState queue;
     private final Consumers consumers;
 
@@ -37,6 +43,10 @@ public final class Dispatcher {
     /** The lowest priority of the ready queues that are in the merge. */
     private int mergedPriority = NOT_MERGING;
 
+    /** Null until a message is skipped. */
+    private @Nullable SkippedMessages skipped;
+
+    private int pausesForPartition;
     private boolean scheduled;
     private boolean pausing;
     private boolean trimming;
@@ -142,14 +152,62 @@ public final class Dispatcher {
         if (queue.ended()) {
             return;
         }
+        if (skipped != null) {
+            skipped.offerAgainIfRulesChanged();
+        }
         queue.executor().delivery().beginBacklogRun(queue.owner());
         boolean more = queue.isFifo() ? dispatchInOrder() : dispatchInTurn();
         queue.executor().delivery().endRun();
         if (more) {
             scheduleDispatch();
-        } else if (nothingReady()) {
-            consumers.answer();
+        } else if (consumers.awaitAnswer()) {
+            answerTakes();
         }
+    }
+
+    /**
+     * A queue must not appear empty while a partition that may hold its messages is unavailable.
+     */
+    private void answerTakes() {
+        String partition = unavailablePartition();
+        if (partition == null) {
+            pausesForPartition = 0;
+            if (nothingReady()) {
+                consumers.answer(null);
+            }
+        } else if (pausesForPartition < MAX_PAUSES_FOR_PARTITION
+                || waiting.all().stream().anyMatch(MessageSource::isReading)) {
+            pausesForPartition += pausing ? 0 : 1;
+            resumeAfterPause();
+        } else {
+            consumers.answer(
+                    new Refusal(
+                            Reason.STORAGE_UNAVAILABLE,
+                            queue.owner()
+                                    + " may have messages in "
+                                    + partition
+                                    + ", which is unavailable"));
+        }
+    }
+
+    /** Names a partition of this node that may hold messages and is not open, or returns null. */
+    private @Nullable String unavailablePartition() {
+        List<PartitionKey> keys = new ArrayList<>();
+        waiting.all().forEach(source -> keys.add(source.key()));
+        queue.executor()
+                .delivery()
+                .feeds()
+                .absent(queue.owner()::mayMatchIn, (_, key) -> keys.add(key));
+        for (PartitionKey key : keys) {
+            Topic topic = queue.executor().services().topics().find(key.topic());
+            if (topic != null
+                    && topic.partition(key.index()) == null
+                    && topic.ledHere(key.index())
+                    && queue.reads(key)) {
+                return "topic '" + topic.name() + "' partition " + key.index();
+            }
+        }
+        return null;
     }
 
     /** Lets each source search its log, expire messages and deliver them. */
@@ -249,6 +307,35 @@ public final class Dispatcher {
     /** Returns true if no message of another ready queue must be delivered before this one. */
     boolean isNext(ReadyQueue line, RecordView record) {
         return !queue.isFifo() || merge.admits(line, record);
+    }
+
+    /**
+     * Skips a message that no consumer accepts, and returns true if so. The message stays ready.
+     */
+    public boolean skip(ReadyQueue line, RecordView record) {
+        if (!queue.isFifo()
+                || !consumers.room()
+                || !consumers.nobodyAccepts(record)
+                || !line.skip(record)) {
+            return false;
+        }
+        if (skipped == null) {
+            skipped = new SkippedMessages(queue.executor(), queue.owner().toString(), queue::ended);
+        }
+        skipped.add(line, record);
+        return true;
+    }
+
+    /** Returns true if the next run must offer the skipped messages before any later one. */
+    boolean skippedComeFirst() {
+        return skipped != null && skipped.isOutdated();
+    }
+
+    /** Called when a new consumer may accept the skipped messages. */
+    void offerSkippedAgain() {
+        if (skipped != null) {
+            skipped.offerAgain();
+        }
     }
 
     void firstMessageChanged() {

@@ -134,7 +134,7 @@ public final class KeyOrder {
             await(key, offset);
         }
         AttachedConsumer holder = key.holder;
-        if (holder != null && !holder.mayRead(record.address())) {
+        if (holder != null && !holder.accepts(record)) {
             unlist(key);
             key.barred = true;
         }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * a consumer has capacity, or to find the age of the first one. Confined to the queue's executor
  * ({@link QueueExecutor}).
  */
-public final class ReadyQueue extends BacklogMerge.Input implements PickingReader.Picker, Timed {
+public final class ReadyQueue extends BacklogMerge.Input
+        implements PickingReader.Picker, Timed, SkippedMessages.Line {
     private final MessageSource source;
     private final Offsets waiting;
     private @Nullable PickingReader picking;
@@ -33,6 +34,12 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
 
     /** An upper bound for the offsets of the ready messages. */
     private long last;
+
+    /** No consumer accepts the ready messages below this offset. */
+    private long skippedBelow;
+
+    /** The start time of the first skipped message. */
+    private long skippedMillis;
 
     // The offset and start time of the first message, as last seen.
     private long seen = -1;
@@ -62,6 +69,45 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
         return stragglers == null ? waiting.next(0) : stragglers.next(0);
     }
 
+    /** Returns the offset of the first ready message that was not skipped, or -1. */
+    private long head() {
+        return skippedBelow == 0 ? first() : waiting.next(skippedBelow);
+    }
+
+    /** Continues behind the next message, and returns false if that is not possible. */
+    boolean skip(RecordView record) {
+        if (stragglers != null) {
+            return false;
+        }
+        skippedMillis = hasSkipped() ? skippedMillis : record.startMillis();
+        skippedBelow = record.offset() + 1;
+        return true;
+    }
+
+    @Override
+    public boolean hasSkipped() {
+        return skippedBelow > 0 && !waiting.isEmpty() && first() < skippedBelow;
+    }
+
+    @Override
+    public void offerSkippedAgain() {
+        if (hasSkipped()) {
+            skippedBelow = 0;
+            nextIsUnknown();
+            source.queue().firstMessageChanged();
+            source.dispatcher().waits(source);
+            proceed();
+        }
+    }
+
+    @Override
+    public void removeDeleted() {
+        Partition partition = source.queue().executor().partition(source.key());
+        if (partition != null) {
+            gone(0, partition.logStartOffset());
+        }
+    }
+
     /** Called after a new message was added, to save reading it again for its key. */
     public void arrived(RecordView record) {
         if (waiting.size() == 1 && first() == record.offset()) {
@@ -77,10 +123,11 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
      */
     public void add(long offset, long startMillis) {
         boolean behind = !waiting.isEmpty() && offset > last;
-        boolean first = !behind && (waiting.isEmpty() || offset < waiting.next(0));
+        boolean first = !hasRecords() || (!behind && offset < waiting.next(skippedBelow));
         if (!waiting.add(offset)) {
             return;
         }
+        skippedBelow = Math.min(skippedBelow, offset);
         last = behind || first && waiting.size() == 1 ? offset : last;
         source.waiting(1, source.sizeBytes(offset));
         if (stragglers != null) {
@@ -146,6 +193,9 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
 
     /** Returns the time since which the first message has been waiting, or -1 if it is unknown. */
     public long oldestMillis() {
+        if (hasSkipped()) {
+            return skippedMillis;
+        }
         return !waiting.isEmpty() && first() == seen ? seenMillis : -1;
     }
 
@@ -169,8 +219,7 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
     /** Returns true if the first message must be read, to check its expiry or to report its age. */
     public boolean lookDue() {
         boolean late = timer == TimerWheel.NONE && source.ttlMillis() >= 0;
-        return (late || source.queue().isAgeRequested() && oldestMillis() < 0)
-                && !waiting.isEmpty();
+        return (late || source.queue().isAgeRequested() && oldestMillis() < 0) && hasRecords();
     }
 
     /** Returns true if a message before {@code key} may have exceeded the queue's time to live. */
@@ -200,7 +249,7 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
 
     @Override
     protected boolean hasRecords() {
-        return !waiting.isEmpty();
+        return skippedBelow == 0 ? !waiting.isEmpty() : head() >= 0;
     }
 
     @Override
@@ -268,7 +317,8 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
         if (stragglers != null) {
             return stragglers.next(from);
         }
-        return hands ? source.next(this, from) : waiting.next(from);
+        long start = Math.max(from, skippedBelow);
+        return hands ? source.next(this, start) : waiting.next(start);
     }
 
     /**
@@ -294,7 +344,8 @@ public final class ReadyQueue extends BacklogMerge.Input implements PickingReade
             return true;
         }
 
-        if (source.queue().isFifo() && record.offset() != first()) {
+        if (source.queue().isFifo()
+                && (record.offset() != head() || dispatcher.skippedComeFirst())) {
             proceed(); // An earlier message came back during the read.
             return false;
         }

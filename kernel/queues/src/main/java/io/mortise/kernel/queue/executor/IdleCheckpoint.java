@@ -132,7 +132,13 @@ public final class IdleCheckpoint {
                 return true;
             }
         }
-        return false;
+        // A recovery from an uploaded offset would have to wait for the object store.
+        return executor.delivery().feeds().all().stream()
+                .anyMatch(
+                        it ->
+                                before.getOrDefault(it.key(), 0L)
+                                        < Math.min(
+                                                it.committed(), it.partition().remoteEndOffset()));
     }
 
     private void note(Map<PartitionKey, Long> looked) {

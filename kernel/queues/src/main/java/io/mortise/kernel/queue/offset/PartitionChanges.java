@@ -50,6 +50,11 @@ public final class PartitionChanges {
         retold = true;
     }
 
+    /** Returns the read position in the last snapshot. */
+    public long storedPosition() {
+        return lookedNoted;
+    }
+
     public Offsets settled() {
         return settled;
     }

@@ -95,7 +95,7 @@ public final class RecoveryIndexing {
         Partition partition = topic == null ? null : topic.partition(key.index());
         if (partition != null && looked < partition.highWatermark()) {
             behind.computeIfAbsent(partition, _ -> new LongSummaryStatistics())
-                    .accept(Math.max(looked, partition.logStartOffset()));
+                    .accept(Math.max(looked, partition.localStartOffset()));
         }
     }
 

@@ -82,8 +82,10 @@ public final class Failures {
                     new Known(
                             "replication slot .* is active",
                             true,
-                            "another client reads this replication slot: give each"
-                                    + " connector its own slot.name"),
+                            "another client reads this replication slot: give each connector its"
+                                + " own slot.name. If it is a node that hangs, PostgreSQL frees the"
+                                + " slot after wal_sender_timeout, or at once with"
+                                + " pg_terminate_backend(PID)"),
                     new Known(
                             "all replication slots are in use",
                             false,

@@ -124,9 +124,14 @@ public final class PostgresColumns implements CustomConverter<SchemaBuilder, Rel
                         && !KNOWN.contains(type)
                         && !KNOWN_EXTENSIONS.contains(typeName(column));
         if ((bits && modes.literals()) || (other && modes.unknownAsText())) {
-            return new Mapping(SchemaBuilder.string(), "", Object::toString);
+            return new Mapping(SchemaBuilder.string(), "", PostgresColumns::text);
         }
         return modes.isoTimes() ? temporal(column) : null;
+    }
+
+    /** In a snapshot, the driver returns a domain over hstore as a map. The log has its text. */
+    private static String text(Object value) {
+        return value instanceof Map<?, ?> pairs ? PostgresText.hstore(pairs) : value.toString();
     }
 
     private static @Nullable Mapping temporal(RelationalColumn column) {

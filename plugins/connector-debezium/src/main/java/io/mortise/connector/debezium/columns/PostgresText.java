@@ -2,19 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.debezium.columns;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 
 import io.debezium.time.ZonedTimestamp;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Converts PostgreSQL's text output to JSON and ISO 8601. */
 final class PostgresText {
@@ -68,6 +76,23 @@ final class PostgresText {
 
     static String time(String text) {
         return text.startsWith("24") || text.endsWith("Z") ? text : text + "Z";
+    }
+
+    /** Restores the text of an hstore, whose keys PostgreSQL sorts by length and then by bytes. */
+    static String hstore(Map<?, ?> pairs) {
+        Comparator<byte[]> order =
+                Comparator.<byte[]>comparingInt(key -> key.length)
+                        .thenComparing(Arrays::compareUnsigned);
+        return pairs.entrySet().stream()
+                .sorted(Comparator.comparing(it -> it.getKey().toString().getBytes(UTF_8), order))
+                .map(it -> hstoreString(it.getKey()) + "=>" + hstoreString(it.getValue()))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String hstoreString(@Nullable Object text) {
+        return text == null
+                ? "NULL"
+                : '"' + text.toString().replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     /** Converts an array of any dimension. One with explicit bounds stays a string. */

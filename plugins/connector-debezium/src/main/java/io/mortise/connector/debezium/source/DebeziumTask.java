@@ -106,6 +106,7 @@ final class DebeziumTask implements SourceTask {
         withLoader(
                 () -> {
                     if (database == Database.POSTGRESQL) {
+                        ReplicationSlot.requireUnused(settings);
                         Publications.prepare(settings, this::report);
                         postgresGaps =
                                 new PostgresGaps(settings, context.plugin().clock(), this::report);

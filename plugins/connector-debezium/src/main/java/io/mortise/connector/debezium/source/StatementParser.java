@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the tokens of one statement of MySQL or MariaDB. */
+/**
+ * Reads the tokens of one statement of MySQL or MariaDB. Debezium's grammar cannot replace this: it
+ * skips executable comments, and rejects statements such as MariaDB's CONVERT TABLE.
+ */
 abstract class StatementParser {
     /**
      * Matches the next token as group 1, or text to skip. The server executes the content of a

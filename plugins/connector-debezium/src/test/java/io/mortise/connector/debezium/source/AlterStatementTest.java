@@ -41,6 +41,8 @@ class AlterStatementTest {
                     ALTER TABLE t MODIFY N varchar(9) | d.t: column n was converted
                     ALTER TABLE t DROP PARTITION p, modify | d.t: a partition was dropped, truncated or exchanged
                     ALTER IGNORE TABLE t ADD UNIQUE (n) | d.t: ALTER IGNORE can delete rows
+                    ALTER TABLE t /*!50100 DROP n */ | d.t: column n was dropped
+                    ALTER TABLE t CONVERT TABLE u TO PARTITION p VALUES IN (5) | d.t: a table was attached as a partition
                     ALTER TABLE u RENAME t | d.u: it was renamed; d.t: another table was renamed to it
                     RENAME TABLE t TO old, new TO t | d.old: another table was renamed to it; d.new: it was renamed; d.t: another table was renamed to it
                     """)

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -38,6 +39,11 @@ public final class Webhook implements AutoCloseable {
     private final HttpClient client;
 
     public Webhook(TaskContext context) {
+        this(context, context.plugin().scheduler()::execute);
+    }
+
+    /** Creates a client that runs the steps of its exchanges on an executor. */
+    public Webhook(TaskContext context, Executor executor) {
         this.settings = context.settings();
         this.clock = context.plugin().clock();
         this.guard = new AddressGuard(context.plugin().config().optional("deniedAddresses"));
@@ -51,7 +57,7 @@ public final class Webhook implements AutoCloseable {
             builder.sslContext(TrustedCertificates.context(settings));
         }
         this.client =
-                builder.executor(context.plugin().scheduler()::execute)
+                builder.executor(executor)
                         .connectTimeout(timeout)
                         .followRedirects(HttpClient.Redirect.NEVER) // would bypass the guard
                         .proxy(HttpClient.Builder.NO_PROXY) // a proxy would resolve names itself
@@ -83,9 +89,28 @@ public final class Webhook implements AutoCloseable {
      */
     public WebhookResponse send(String id, Map<String, String> headers, byte[] body)
             throws IOException, InterruptedException, DeniedAddressException {
+        return answer(signed(id, headers, body).timeout(timeout).build());
+    }
+
+    /**
+     * Sends a body without waiting. Uses HTTP/1.1, because some model servers lose the body of a
+     * request that offers an upgrade to HTTP/2.
+     *
+     * @param maxResponseBytes a longer response body is cut off one byte after this limit
+     */
+    public Exchange begin(String id, byte[] body, int maxResponseBytes)
+            throws IOException, DeniedAddressException {
+        return new Exchange(
+                signed(id, Map.of(), body).version(HttpClient.Version.HTTP_1_1).build(),
+                head ->
+                        head.statusCode() / 100 == 2
+                                ? new LimitedBody(maxResponseBytes)
+                                : new FirstBytes(MAX_ANSWER_BYTES));
+    }
+
+    private HttpRequest.Builder signed(String id, Map<String, String> headers, byte[] body) {
         HttpRequest.Builder request =
                 request(settings)
-                        .timeout(timeout)
                         .header("webhook-id", id)
                         .header("idempotency-key", id)
                         .method(settings.text("method"), BodyPublishers.ofByteArray(body));
@@ -96,7 +121,7 @@ public final class Webhook implements AutoCloseable {
         if (signature != null) {
             request.header("webhook-signature", signature.of(id, seconds, body));
         }
-        return answer(request.build(), now);
+        return request;
     }
 
     /**
@@ -110,14 +135,18 @@ public final class Webhook implements AutoCloseable {
                         .timeout(timeout)
                         .method("OPTIONS", BodyPublishers.noBody())
                         .build();
-        return answer(request, clock.wallMillis());
+        return answer(request);
     }
 
-    /** Sends a request, and masks the credentials in the response, as some servers echo them. */
-    private WebhookResponse answer(HttpRequest request, long nowMillis)
+    private WebhookResponse answer(HttpRequest request)
             throws IOException, InterruptedException, DeniedAddressException {
+        return classify(new Exchange(request, _ -> new FirstBytes(MAX_ANSWER_BYTES)).await());
+    }
+
+    /** Classifies a response, and masks the credentials in it, as some servers echo them. */
+    public WebhookResponse classify(HttpResponse<byte[]> response) {
         WebhookResponse answer =
-                WebhookResponse.of(exchange(request), Instant.ofEpochMilli(nowMillis));
+                WebhookResponse.of(response, Instant.ofEpochMilli(clock.wallMillis()));
         String credentials = settings.text("authorization");
         String token = credentials.substring(credentials.lastIndexOf(' ') + 1);
         return token.isEmpty()
@@ -128,22 +157,32 @@ public final class Webhook implements AutoCloseable {
                         answer.text().replace(credentials, HIDDEN).replace(token, HIDDEN));
     }
 
-    private HttpResponse<byte[]> exchange(HttpRequest request)
-            throws IOException, InterruptedException, DeniedAddressException {
-        guard.check(request.uri().getHost());
-        CompletableFuture<HttpResponse<byte[]>> answer =
-                client.sendAsync(request, head -> new FirstBytes(MAX_ANSWER_BYTES));
-        try {
-            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS); // includes the body
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof IOException lost
-                    ? lost
-                    : new IOException(failed.getCause());
-        } catch (TimeoutException late) {
-            throw new HttpTimeoutException(
-                    "no complete response within " + timeout.toMillis() + " ms");
-        } finally {
-            answer.cancel(true);
+    /** A request in flight. */
+    public final class Exchange {
+        private final long deadlineNanos;
+        private final CompletableFuture<HttpResponse<byte[]>> response;
+
+        private Exchange(HttpRequest request, HttpResponse.BodyHandler<byte[]> body)
+                throws IOException, DeniedAddressException {
+            guard.check(request.uri().getHost());
+            this.deadlineNanos = clock.nanoTime() + timeout.toNanos();
+            this.response = client.sendAsync(request, body);
+        }
+
+        /** Waits for the response, including its body. */
+        public HttpResponse<byte[]> await() throws IOException, InterruptedException {
+            try {
+                return response.get(deadlineNanos - clock.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (ExecutionException failed) {
+                throw failed.getCause() instanceof IOException lost
+                        ? lost
+                        : new IOException(failed.getCause());
+            } catch (TimeoutException late) {
+                throw new HttpTimeoutException(
+                        "no complete response within " + timeout.toMillis() + " ms");
+            } finally {
+                response.cancel(true);
+            }
         }
     }
 

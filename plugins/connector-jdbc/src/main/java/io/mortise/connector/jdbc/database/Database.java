@@ -2,12 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc.database;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RetriableException;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -17,12 +21,18 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.UUID;
 
 /** A database connection with auto-commit disabled. Not thread-safe. */
 public final class Database implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+
     private final Drivers.Lease lease;
     private final Dialect dialect;
     private final Connection connection;
+
+    /** The advisory lock of a sink task, or null if this connection has none. */
+    private @Nullable Long taskLock;
 
     private Database(Drivers.Lease lease, Dialect dialect, Connection connection) {
         this.lease = lease;
@@ -87,6 +97,43 @@ public final class Database implements AutoCloseable {
 
     public Dialect dialect() {
         return dialect;
+    }
+
+    /**
+     * Ends the session of a sink task's predecessor, whose node may hang inside a transaction and
+     * would then keep its row locks. The session is found by an advisory lock that is derived from
+     * the task's name. If the database does not allow this, the task waits for such row locks
+     * instead. Ends the transaction.
+     */
+    public void takeOver(String task) throws SQLException {
+        String name = connection.getCatalog() + "/" + connection.getSchema() + "/" + task;
+        long lock = UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits() >>> 1;
+        try {
+            dialect.markTransaction(connection, lock);
+            taskLock = lock;
+            dialect.takeOver(connection, lock);
+            connection.commit();
+        } catch (SQLException e) {
+            if (dialect.retriable(e)) {
+                throw e;
+            }
+            connection.rollback();
+            LOG.warn(
+                    "Connector {} cannot end the database sessions of earlier tasks, and may have"
+                            + " to wait for their locks: {}",
+                    task,
+                    text(e));
+        }
+    }
+
+    /**
+     * Lets a successor {@link #takeOver take over} from the current transaction. Precedes its
+     * writes.
+     */
+    public void markTransaction() throws SQLException {
+        if (taskLock != null) {
+            dialect.markTransaction(connection, taskLock);
+        }
     }
 
     /** Returns the definition of a table, or null if it does not exist. Commits the transaction. */

@@ -61,6 +61,15 @@ public abstract class Dialect {
      */
     abstract void prepare(Connection connection) throws SQLException;
 
+    /**
+     * Ends the other session that holds the advisory lock of a sink task. See {@link
+     * Database#takeOver}.
+     */
+    abstract void takeOver(Connection connection, long lock) throws SQLException;
+
+    /** Takes a task's advisory lock for the current transaction, unless the session holds it. */
+    void markTransaction(Connection connection, long lock) throws SQLException {}
+
     /** Quotes an identifier for use in a statement. */
     public abstract String quoted(String name);
 

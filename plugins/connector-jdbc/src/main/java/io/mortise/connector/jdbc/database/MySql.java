@@ -123,6 +123,8 @@ final class MySql extends Dialect {
                     4025); // check constraint, MariaDB
 
     private static final int NOT_NULL = 1048;
+    private static final int NO_SUCH_SESSION = 1094;
+    private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final String OUT_OF_RANGE = "22003";
     private static final String HEX_PREFIX = "\\x";
     private static final String NEW = "mortise_new";
@@ -169,6 +171,43 @@ final class MySql extends Dialect {
             statement.execute(SESSION);
             try (ResultSet version = statement.executeQuery("SELECT VERSION()")) {
                 mariadb = version.next() && version.getString(1).contains("MariaDB");
+            }
+        }
+    }
+
+    @Override
+    void takeOver(Connection connection, long lock) throws SQLException {
+        String name = "'mortise_" + Long.toHexString(lock) + "'";
+        try (Statement statement = connection.createStatement()) {
+            long holder =
+                    selectNumber(statement, "NULLIF(IS_USED_LOCK(" + name + "), CONNECTION_ID())");
+            if (holder != 0) {
+                kill(statement, holder);
+            }
+            if (selectNumber(statement, "GET_LOCK(" + name + ", " + CONNECT_SECONDS + ")") != 1) {
+                throw new SQLException(
+                        "the session of an earlier task has not ended yet",
+                        "HY000",
+                        LOCK_WAIT_TIMEOUT);
+            }
+        }
+    }
+
+    /** Returns the value of an expression, or 0 for NULL. */
+    private static long selectNumber(Statement statement, String expression) throws SQLException {
+        try (ResultSet row = statement.executeQuery("SELECT " + expression)) {
+            return row.next() ? row.getLong(1) : 0;
+        }
+    }
+
+    private static void kill(Statement statement, long session) throws SQLException {
+        try {
+            // A proxy could apply a plain KILL to its own session numbers.
+            statement.execute("PREPARE mortise_kill FROM 'KILL " + session + "'");
+            statement.execute("EXECUTE mortise_kill");
+        } catch (SQLException e) {
+            if (e.getErrorCode() != NO_SUCH_SESSION) {
+                throw e;
             }
         }
     }

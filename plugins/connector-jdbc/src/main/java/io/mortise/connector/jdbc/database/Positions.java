@@ -48,9 +48,16 @@ public final class Positions {
         this.partition = database.dialect().quoted("partition");
     }
 
-    /** Creates the table if it is missing, or adds the epoch column to a table of version 0.3. */
-    public void prepare() throws SQLException {
+    /**
+     * Creates the table if it is missing, or adds the epoch column to a table of version 0.3. First
+     * ends the session of the earlier task with the same index, unless this task is outdated
+     * itself.
+     */
+    public void prepare(int taskIndex) throws SQLException {
         Table table = database.describe(TABLE);
+        if (table == null || table.column("epoch") == null || !hasLaterEpoch()) {
+            database.takeOver(connector + " task " + taskIndex);
+        }
         if (table == null) {
             change(database.dialect().createPositions());
         } else if (table.column("epoch") == null) {
@@ -58,7 +65,20 @@ public final class Positions {
         }
     }
 
+    private boolean hasLaterEpoch() throws SQLException {
+        try (PreparedStatement select =
+                connection.prepareStatement(
+                        "SELECT 1 FROM mortise_offsets WHERE connector = ? AND epoch > ?")) {
+            select.setString(1, connector);
+            select.setLong(2, epoch);
+            try (ResultSet rows = select.executeQuery()) {
+                return rows.next();
+            }
+        }
+    }
+
     private void change(String sql) throws SQLException {
+        database.markTransaction();
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
             connection.commit();
@@ -78,6 +98,7 @@ public final class Positions {
      */
     public Map<SinkPartition, Long> claim(Collection<SinkPartition> partitions)
             throws SQLException {
+        database.markTransaction();
         known.clear();
         Map<SinkPartition, Long> epochs = new HashMap<>();
         try (PreparedStatement select =

@@ -97,6 +97,11 @@ final class PostgreSql extends Dialect {
                     + LOCK_SECONDS
                     + "s', false) WHERE current_setting('lock_timeout') = '0'";
 
+    private static final String END_LOCK_HOLDERS =
+            "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND"
+                    + " objsubid = 1 AND ((classid::bigint << 32) | objid::bigint) = ? AND pid <>"
+                    + " pg_backend_pid()";
+
     /** Overrides the output settings of the database or user, which would change values. */
     private static final String OUTPUT_SETTINGS =
             "SET extra_float_digits = 3; SET IntervalStyle = postgres; SET bytea_output = hex";
@@ -143,6 +148,24 @@ final class PostgreSql extends Dialect {
         try (Statement statement = connection.createStatement()) {
             statement.execute(LOCK_TIMEOUT);
             statement.execute(OUTPUT_SETTINGS);
+        }
+    }
+
+    @Override
+    void takeOver(Connection connection, long lock) throws SQLException {
+        try (PreparedStatement terminate = connection.prepareStatement(END_LOCK_HOLDERS)) {
+            terminate.setLong(1, lock);
+            terminate.execute();
+        }
+    }
+
+    /** The lock ends with the transaction, because a pooler may then lend the session to others. */
+    @Override
+    void markTransaction(Connection connection, long lock) throws SQLException {
+        try (PreparedStatement mark =
+                connection.prepareStatement("SELECT pg_advisory_xact_lock_shared(?)")) {
+            mark.setLong(1, lock);
+            mark.execute();
         }
     }
 

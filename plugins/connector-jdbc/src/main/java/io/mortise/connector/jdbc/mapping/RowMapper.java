@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.mortise.connector.jdbc.database.Column;
 import io.mortise.connector.jdbc.database.Table;
 import io.mortise.connector.jdbc.mapping.SinkSettings.KeyMode;
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.SinkRecord;
@@ -33,6 +34,7 @@ public final class RowMapper {
     private final SinkSettings settings;
     private final Table table;
     private final Values values;
+    private final KeyConflicts conflicts;
 
     private final List<String> keys;
 
@@ -44,9 +46,11 @@ public final class RowMapper {
      *
      * @throws RecordMappingException if pk.fields names a column that the table does not have
      */
-    public RowMapper(SinkSettings settings, Table table) throws RecordMappingException {
+    public RowMapper(SinkSettings settings, Table table, KeyConflicts conflicts)
+            throws RecordMappingException {
         this.settings = settings;
         this.table = table;
+        this.conflicts = conflicts;
         this.values = new Values(settings.round(), settings.zone());
         List<Column> columns = new ArrayList<>();
         for (String name : settings.keyColumns()) {
@@ -184,7 +188,42 @@ public final class RowMapper {
             throw new RecordMappingException(
                     "column '" + table.columns().get(place).name() + "' is given twice");
         } else if (!value.isNull() && !isInKey(keyParts, place, value)) {
-            requireSameAsKey(table.columns().get(place), found[place], value, document.type(name));
+            compareWithKey(document, place, found[place], name, value);
+        }
+    }
+
+    /** Checks only that no field contradicts the record's key. The table may lack other columns. */
+    public void checkKey(Document document) throws RecordMappingException {
+        JsonNode object = document.value();
+        if (object == null || settings.keyMode() != KeyMode.RECORD_KEY) {
+            return;
+        }
+        Map<String, JsonNode> keyParts = document.key(settings);
+        for (var part : keyParts.entrySet()) {
+            int place = table.columnIndex(part.getKey());
+            Column column = table.columns().get(place);
+            for (var field : object.properties()) {
+                JsonNode value = field.getValue();
+                if (table.columnIndex(field.getKey()) == place
+                        && !column.computed()
+                        && !value.isNull()
+                        && !isInKey(keyParts, place, value)) {
+                    Object key =
+                            values.convert(column, part.getValue(), document.type(part.getKey()));
+                    compareWithKey(document, place, key, field.getKey(), value);
+                }
+            }
+        }
+    }
+
+    /** A field that its column cannot store also contradicts the key. */
+    private void compareWithKey(
+            Document document, int place, @Nullable Object key, String name, JsonNode value)
+            throws RecordMappingException {
+        try {
+            requireSameAsKey(table.columns().get(place), key, value, document.type(name));
+        } catch (RecordMappingException conflict) {
+            conflicts.handle(document.record(), conflict);
         }
     }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.jdbc.mapping;
 
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -87,6 +88,7 @@ public record SinkSettings(
                                 .orElse("record_key")
                                 .in(ROWS),
                         Setting.list("pk.fields", "columns of the primary key").in(ROWS),
+                        KeyConflicts.SETTING.in(ROWS),
                         Setting.flag(
                                         "delete.enabled",
                                         "delete the row of a record that has no value (a"

@@ -158,6 +158,7 @@ final class Batches {
         }
 
         void write() throws SQLException {
+            database.markTransaction();
             boolean deferred = rows.stream().anyMatch(row -> row.shape().table().deferred());
             try {
                 writer.write(rows);
@@ -169,6 +170,7 @@ final class Batches {
                     throw e;
                 }
                 connection.rollback();
+                database.markTransaction();
                 if (deferred) {
                     database.dialect().checkDeferred(connection);
                 }

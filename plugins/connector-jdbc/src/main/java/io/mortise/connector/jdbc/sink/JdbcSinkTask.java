@@ -7,6 +7,7 @@ import io.mortise.connector.jdbc.database.Positions;
 import io.mortise.connector.jdbc.driver.Drivers;
 import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RejectedRecordException;
@@ -50,9 +51,9 @@ public final class JdbcSinkTask implements SinkTask {
         Database database = connect();
         try {
             var positions = new Positions(database, context.qualifiedName(), context.epoch());
-            positions.prepare();
+            positions.prepare(context.index());
             Map<SinkPartition, Long> next = positions.claim(partitions);
-            var tables = new Tables(database, settings);
+            var tables = new Tables(database, settings, new KeyConflicts(context, LOG::warn));
             if (!context.transformed()) { // transforms may route records to other tables
                 for (SinkPartition partition : partitions) {
                     tables.open(partition.topic());
@@ -118,6 +119,7 @@ public final class JdbcSinkTask implements SinkTask {
     public void moveTo(Map<SinkPartition, Long> positions) throws RetriableException {
         Open now = opened();
         try {
+            now.database.markTransaction();
             now.positions.move(positions);
             now.database.connection().commit();
         } catch (SQLException e) {

@@ -11,11 +11,16 @@ import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.Row;
 import io.mortise.connector.jdbc.mapping.RowMapper;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.RecordPreview;
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.TaskContext;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -23,19 +28,22 @@ import java.util.List;
 
 /** Shows the rows that a sink would write. Reads only the definitions of tables. */
 public final class RowPreviews {
+    private static final Logger LOG = LoggerFactory.getLogger(RowPreviews.class);
+
     private final SinkSettings settings;
     private final Tables tables;
     private final FieldTypes.Reader types = new FieldTypes.Reader();
 
-    private RowPreviews(Database database, SinkSettings settings) {
+    private RowPreviews(Database database, SinkSettings settings, KeyConflicts conflicts) {
         this.settings = settings;
-        this.tables = new Tables(database, settings);
+        this.tables = new Tables(database, settings, conflicts);
     }
 
     /** Returns one preview for each record. */
     public static List<RecordPreview> of(
-            Drivers drivers, SinkSettings settings, List<SinkRecord> records)
+            Drivers drivers, TaskContext context, List<SinkRecord> records)
             throws RetriableException {
+        SinkSettings settings = SinkSettings.of(context.settings());
         Database database;
         try {
             database = settings.connection().open(drivers);
@@ -43,7 +51,7 @@ public final class RowPreviews {
             throw settings.connection().refused(e);
         }
         try (database) {
-            var rows = new RowPreviews(database, settings);
+            var rows = new RowPreviews(database, settings, new KeyConflicts(context, LOG::debug));
             List<RecordPreview> previews = new ArrayList<>();
             for (SinkRecord record : records) {
                 try {
@@ -66,6 +74,7 @@ public final class RowPreviews {
         ObjectNode content = JsonNodeFactory.instance.objectNode();
         TableChanges.Change change = tables.needed(document);
         if (change != null) {
+            tables.checkKey(document);
             content.setAll(document.members(settings));
             return new RecordPreview(
                     insert,

@@ -37,6 +37,7 @@ import java.util.Set;
 final class TableChanges {
     private static final Logger LOG = LoggerFactory.getLogger(TableChanges.class);
     private static final int LONG_BITS = 64;
+    private static final int MICROSECOND_DIGITS = 6;
 
     /** PostgreSQL cuts longer names silently. */
     private static final int LONGEST_NAME_BYTES = 63;
@@ -139,6 +140,51 @@ final class TableChanges {
         return new Change(sql, widened);
     }
 
+    /** Returns the key columns of the table that a record would create, without length limits. */
+    List<Column> plannedKeyColumns(Document document) throws RecordMappingException {
+        List<Column> columns = new ArrayList<>();
+        for (var member : document.members(settings).entrySet()) {
+            String name = member.getKey();
+            if (settings.keyColumns().contains(name)) {
+                FieldType declared = document.type(name);
+                FieldType type = declared == null ? typeOf(member.getValue()) : declared;
+                Kind kind = type.array() ? Kind.JSON : kindOf(type);
+                columns.add(
+                        new Column(
+                                name,
+                                kind,
+                                dialect.type(type, true),
+                                kind == Kind.INTEGER ? LONG_BITS : 0,
+                                MICROSECOND_DIGITS,
+                                /* unsigned= */ false,
+                                List.of(),
+                                /* nullable= */ false,
+                                /* filledIn= */ false,
+                                /* computed= */ false,
+                                Column.Characters.EXACT,
+                                ""));
+            }
+        }
+        return columns;
+    }
+
+    private static Kind kindOf(FieldType type) {
+        return switch (type.kind()) {
+            case BOOLEAN -> Kind.BOOLEAN;
+            case INT32, INT64 -> Kind.INTEGER;
+            case DECIMAL -> Kind.DECIMAL;
+            case FLOAT32 -> Kind.SINGLE;
+            case FLOAT64 -> Kind.DOUBLE;
+            case BYTES -> Kind.BYTES;
+            case DATE -> Kind.DATE;
+            case TIME -> Kind.TIME;
+            case LOCAL_TIMESTAMP -> Kind.LOCAL_TIMESTAMP;
+            case TIMESTAMP -> Kind.TIMESTAMP;
+            case JSON, JSON_TEXT -> Kind.JSON;
+            default -> Kind.TEXT;
+        };
+    }
+
     private static void requireLegal(String column) throws RecordMappingException {
         if (column.isEmpty()
                 || column.getBytes(UTF_8).length > LONGEST_NAME_BYTES
@@ -204,6 +250,7 @@ final class TableChanges {
      */
     Table make(Change change, String name, @Nullable Table before)
             throws SQLException, RecordMappingException {
+        database.markTransaction();
         try (Statement statement = database.connection().createStatement()) {
             for (String column : change.widened()) {
                 requireExact(statement, name, column);

@@ -7,6 +7,7 @@ import io.mortise.connector.jdbc.database.Table;
 import io.mortise.connector.jdbc.mapping.Document;
 import io.mortise.connector.jdbc.mapping.RowMapper;
 import io.mortise.connector.jdbc.mapping.SinkSettings;
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Caches the definition and row mapper of the table for each topic of a sink. */
@@ -22,13 +24,15 @@ final class Tables {
     private final Database database;
     private final SinkSettings settings;
     private final TableChanges changes;
+    private final KeyConflicts conflicts;
 
     /** The row mappers by topic. */
     private final Map<String, RowMapper> mappers = new HashMap<>();
 
-    Tables(Database database, SinkSettings settings) {
+    Tables(Database database, SinkSettings settings, KeyConflicts conflicts) {
         this.database = database;
         this.settings = settings;
+        this.conflicts = conflicts;
         this.changes = new TableChanges(database, settings);
     }
 
@@ -57,7 +61,7 @@ final class Tables {
     private RowMapper mapper(Table table) {
         RowMapper mapper;
         try {
-            mapper = new RowMapper(settings, table);
+            mapper = new RowMapper(settings, table, conflicts);
         } catch (RecordMappingException e) {
             throw new RefusedException(Reason.INVALID_CONFIG, String.valueOf(e.getMessage()));
         }
@@ -92,6 +96,25 @@ final class Tables {
         RowMapper mapper = mappers.get(topic);
         return changes.needed(
                 document, settings.tableFor(topic), mapper == null ? null : mapper.table());
+    }
+
+    /** Checks that no field contradicts a record's key, also if its table does not exist yet. */
+    void checkKey(Document document) throws RecordMappingException {
+        if (settings.keyMode() != SinkSettings.KeyMode.RECORD_KEY) {
+            return;
+        }
+        String topic = document.record().origin();
+        RowMapper mapper = mappers.get(topic);
+        if (mapper == null) {
+            var planned =
+                    new Table(
+                            settings.tableFor(topic),
+                            changes.plannedKeyColumns(document),
+                            List.of(),
+                            false);
+            mapper = new RowMapper(settings, planned, conflicts);
+        }
+        mapper.checkKey(document);
     }
 
     /** Changes the table of a topic; the transaction must be empty. */

@@ -43,6 +43,8 @@ public final class Failures {
     /** The error codes for a change stream position that is not in the oplog. */
     private static final Set<Integer> FORGOTTEN = Set.of(136, 260, 286);
 
+    private static final int CHANGE_STREAM_FATAL = 280;
+
     /** A transaction exceeds its size limit or the server's cache, or a command exceeds 16 MiB. */
     private static final Set<Integer> TOO_LARGE = Set.of(257, 388, 10334);
 
@@ -83,6 +85,12 @@ public final class Failures {
     /** Returns true if a change stream cannot resume because its position is not in the oplog. */
     public static boolean isHistoryLost(MongoException failure) {
         return FORGOTTEN.contains(failure.getCode());
+    }
+
+    /** Returns true if a change stream does not contain the event after which it should resume. */
+    public static boolean isResumeEventMissing(MongoException failure) {
+        return failure.getCode() == CHANGE_STREAM_FATAL
+                && text(failure).contains("resume token was not found");
     }
 
     /**

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldTypes;
 import io.mortise.spi.connector.SinkRecord;
@@ -30,7 +31,10 @@ final class DebeziumEvents {
 
     /** Returns the write for an event, or null if the event changes no document. */
     static @Nullable WriteModel<BsonDocument> write(
-            SinkRecord source, FieldTypes rowTypes, RowConversion conversion)
+            SinkRecord source,
+            FieldTypes rowTypes,
+            KeyConflicts conflicts,
+            RowConversion conversion)
             throws RecordMappingException {
         if (source.value() == null) {
             return null; // the tombstone that follows a delete event, for log compaction
@@ -50,7 +54,7 @@ final class DebeziumEvents {
                     // The key does not tell a 64-bit _id from a 32-bit one, but the document does.
                     id = after.get(Documents.ID, id);
                 }
-                Documents.requireOwnIdKept(id, after);
+                Documents.checkOwnId(source, id, after, conflicts);
                 boolean partial = TypedValues.removeUnchanged(after, rowTypes);
                 conversion.apply(after);
                 yield partial ? Documents.updateExisting(id, after) : Documents.replace(id, after);

@@ -5,6 +5,7 @@ package io.mortise.connector.mongodb.mapping;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
 import io.mortise.spi.connector.FieldType;
 import io.mortise.spi.connector.FieldTypes;
@@ -16,16 +17,20 @@ import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.List;
 
 /** Maps records to MongoDB writes according to the sink's settings. */
 public final class DocumentMapper {
+    private static final Logger LOG = LoggerFactory.getLogger(DocumentMapper.class);
 
     private final TaskContext context;
     private final Settings settings;
     private final FieldTypes.Reader reader = new FieldTypes.Reader();
     private final TypedValues typedValues;
+    private final KeyConflicts conflicts;
     private final boolean typed;
     private final String strategy;
     private final String mode;
@@ -43,6 +48,7 @@ public final class DocumentMapper {
         this.settings = context.settings();
         this.typedValues =
                 new TypedValues(SinkSettings.timestampType(settings, defaultTimestampType));
+        this.conflicts = new KeyConflicts(context, LOG::warn);
         this.typed = settings.flag(SinkSettings.SOURCE_TYPES);
         this.strategy = settings.text(SinkSettings.ID_STRATEGY);
         this.mode = settings.text(SinkSettings.WRITE_MODE);
@@ -72,6 +78,7 @@ public final class DocumentMapper {
                             DebeziumEvents.write(
                                     source,
                                     rowTypes,
+                                    conflicts,
                                     row -> {
                                         convertDates(row);
                                         applyTypes(row, rowTypes);
@@ -130,7 +137,7 @@ public final class DocumentMapper {
                     case SinkSettings.BY_FIELDS -> fields(document);
                     default -> document.get(Documents.ID);
                 };
-        Documents.requireOwnIdKept(id, document);
+        Documents.checkOwnId(write.source(), id, document, conflicts);
         // Types are applied after the id is taken, so that they never change which document is
         // meant.
         boolean ownId = id.equals(document.get(Documents.ID));

@@ -11,7 +11,9 @@ import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.WriteModel;
 
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.mapping.RecordMappingException;
+import io.mortise.spi.connector.SinkRecord;
 
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -53,22 +55,26 @@ final class Documents {
     }
 
     /**
-     * Rejects a document whose own {@code _id} would be lost. It is not lost if the new id holds
+     * Reports a document whose own {@code _id} would be lost. It is not lost if the new id holds
      * it.
      */
-    static void requireOwnIdKept(BsonValue id, BsonDocument document)
+    static void checkOwnId(
+            SinkRecord source, BsonValue id, BsonDocument document, KeyConflicts conflicts)
             throws RecordMappingException {
         BsonValue own = document.get(ID);
         if (own == null || own.isNull() || holds(id, own)) {
             return;
         }
-        throw new RecordMappingException(
-                "the value's _id differs from the _id that the record's key or "
-                        + SinkSettings.ID_FIELDS
-                        + " gives; rename or exclude the field with ReplaceField, or use it with "
-                        + SinkSettings.ID_STRATEGY
-                        + "="
-                        + SinkSettings.BY_POSITION);
+        conflicts.handle(
+                source,
+                new RecordMappingException(
+                        "the value's _id differs from the _id that the record's key or "
+                                + SinkSettings.ID_FIELDS
+                                + " gives; rename or exclude the field with ReplaceField, or use it"
+                                + " with "
+                                + SinkSettings.ID_STRATEGY
+                                + "="
+                                + SinkSettings.BY_POSITION));
     }
 
     /**

@@ -3,6 +3,7 @@
 package io.mortise.connector.mongodb.mapping;
 
 import io.mortise.connector.mongodb.client.Clients;
+import io.mortise.mapping.KeyConflicts;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -69,6 +70,7 @@ public final class SinkSettings {
                                         + " field b of a.")
                         .onlyIf(ID_STRATEGY + "=" + BY_FIELDS)
                         .in("Documents"),
+                KeyConflicts.SETTING.in("Documents"),
                 Setting.text(
                                 WRITE_MODE,
                                 "How to handle an existing document: replace it, update the"
@@ -182,6 +184,11 @@ public final class SinkSettings {
         return !settings.text(WRITE_MODE).equals(INSERT)
                 || settings.flag(DELETES)
                 || !settings.text(CAPTURE).equals(NO_CAPTURE);
+    }
+
+    /** Returns true if a document without an id gets one that contains its offset. */
+    public static boolean idsFromPositions(Settings settings) {
+        return settings.text(ID_STRATEGY).equals(BY_POSITION);
     }
 
     /** Returns true if ids are made of fields of the value. */

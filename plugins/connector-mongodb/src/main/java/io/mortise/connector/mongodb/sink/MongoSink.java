@@ -64,6 +64,11 @@ public final class MongoSink implements SinkConnector {
         return true;
     }
 
+    @Override
+    public boolean acceptsReusedOffsets(Settings settings) {
+        return !SinkSettings.idsFromPositions(settings);
+    }
+
     /**
      * Transactions provide exactly-once delivery on a replica set or sharded cluster. On a
      * standalone server, documents are rewritten idempotently under the same ids after a failure.

@@ -77,7 +77,7 @@ final class MongoSinkTask implements SinkTask {
                             opened.positions.hasUnversioned()
                                     ? TimestampType.MIXED
                                     : TimestampType.DATE);
-            return opened.positions.begin(partitions);
+            return opened.takeOver(partitions);
         } catch (MongoException e) {
             stop();
             throw Failures.translated("cannot open the database", e);

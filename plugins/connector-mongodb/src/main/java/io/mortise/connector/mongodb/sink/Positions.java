@@ -39,6 +39,9 @@ final class Positions {
     private static final String NEXT = "next_offset";
     private static final String EPOCH = "epoch";
 
+    /** The id of the session in which the latest task runs its transactions. */
+    private static final String SESSION = "session";
+
     /** Set when a document is created. Releases up to 0.5.0 created documents without it. */
     private static final String VERSION = "version";
 
@@ -52,10 +55,25 @@ final class Positions {
         this.epoch = new BsonInt64(context.epoch());
     }
 
+    /** Returns the ids of the sessions of earlier tasks. */
+    List<BsonDocument> earlierSessions() {
+        var filter =
+                new BsonDocument("_id.connector", new BsonString(connector))
+                        .append(EPOCH, new BsonDocument("$lt", epoch));
+        return collection.distinct(SESSION, filter, BsonDocument.class).into(new ArrayList<>());
+    }
+
     /** Claims partitions for this task, and returns all stored next offsets of the connector. */
-    Map<SinkPartition, Long> begin(Collection<SinkPartition> partitions) {
+    Map<SinkPartition, Long> begin(
+            Collection<SinkPartition> partitions, @Nullable ClientSession session) {
         List<WriteModel<BsonDocument>> claims = new ArrayList<>();
-        partitions.forEach(partition -> claims.add(write(partition, new BsonDocument())));
+        for (SinkPartition partition : partitions) {
+            var fields = new BsonDocument();
+            if (session != null) {
+                fields.append(SESSION, session.getServerSession().getIdentifier());
+            }
+            claims.add(write(partition, fields));
+        }
         write(null, claims);
         Map<SinkPartition, Long> next = new HashMap<>();
         var ofThis = new BsonDocument("_id.connector", new BsonString(connector));

@@ -4,6 +4,7 @@ package io.mortise.connector.mongodb.sink;
 
 import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoBulkWriteException;
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.ReadConcern;
 import com.mongodb.TransactionOptions;
@@ -21,17 +22,23 @@ import io.mortise.connector.mongodb.client.Clients;
 import io.mortise.connector.mongodb.client.Failures;
 import io.mortise.connector.mongodb.mapping.SinkSettings;
 import io.mortise.connector.mongodb.mapping.Write;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.TaskContext;
 
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** A sink's connection to the database that holds its documents and positions. */
 final class SinkDatabase implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SinkDatabase.class);
     private static final int ATTEMPTS = 5;
     private static final TransactionOptions DURABLE =
             options(WriteConcern.MAJORITY.withJournal(true));
@@ -76,6 +83,27 @@ final class SinkDatabase implements AutoCloseable {
     /** Returns true if documents and positions are written atomically. */
     boolean transactional() {
         return session != null;
+    }
+
+    /**
+     * Claims partitions, and returns the stored next offsets. First aborts the transactions of
+     * earlier tasks: one whose node hangs would keep its documents locked for a minute or more.
+     */
+    Map<SinkPartition, Long> takeOver(List<SinkPartition> partitions) {
+        List<BsonDocument> earlier = positions.earlierSessions();
+        if (!earlier.isEmpty()) { // An empty list would end all sessions of the user.
+            try {
+                client.getDatabase("admin")
+                        .runCommand(new BsonDocument("killSessions", new BsonArray(earlier)));
+            } catch (MongoCommandException e) {
+                LOG.warn(
+                        "A sink cannot end its earlier sessions in database {}, and may have to"
+                                + " wait for their locks: {}",
+                        database.getName(),
+                        Failures.text(e));
+            }
+        }
+        return positions.begin(partitions, session);
     }
 
     /** Operations that run in one transaction. */

@@ -39,6 +39,9 @@ final class Changes implements AutoCloseable {
                                 + " 'delete', 'drop', 'rename', 'dropDatabase', 'invalidate']}}}"),
                     BsonDocument.parse("{$unset: ['collectionUUID', 'operationDescription']}"));
 
+    private static final List<BsonDocument> NO_EVENTS =
+            List.of(BsonDocument.parse("{$match: {operationType: 'none'}}"));
+
     private final MongoClient client;
     private final boolean expanded;
     private final Settings settings;
@@ -82,18 +85,22 @@ final class Changes implements AutoCloseable {
     /**
      * Returns a resume token for the current time. Later reads in the session are at least as
      * recent.
+     *
+     * <p>MongoDB resumes from the token of an event only if the stream contains that event, which
+     * the configured pipeline may exclude. A stream without events yields a token that holds only a
+     * time.
      */
     static BsonDocument now(MongoClient client, Settings settings, ClientSession session) {
         ChangeStreamIterable<BsonDocument> stream =
                 settings.has(SourceSettings.DATABASE)
                         ? client.getDatabase(settings.text(SourceSettings.DATABASE))
-                                .watch(session, BsonDocument.class)
-                        : client.watch(session, BsonDocument.class);
+                                .watch(session, NO_EVENTS, BsonDocument.class)
+                        : client.watch(session, NO_EVENTS, BsonDocument.class);
         try (var cursor = stream.maxAwaitTime(1, TimeUnit.MILLISECONDS).cursor()) {
             BsonDocument token = null;
             while (token == null) {
-                var event = cursor.tryNext();
-                token = event == null ? cursor.getResumeToken() : event.getResumeToken();
+                cursor.tryNext();
+                token = cursor.getResumeToken();
             }
             return token;
         }

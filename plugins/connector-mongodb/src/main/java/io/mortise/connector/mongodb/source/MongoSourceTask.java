@@ -177,6 +177,18 @@ final class MongoSourceTask implements SourceTask {
                             + ", which copies all documents again. MongoDB reported: "
                             + Failures.text(failure));
         }
+        if (Failures.isResumeEventMissing(failure)) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "the change stream does not contain the event at which this connector stopped."
+                            + " If you have changed database, collection or pipeline, undo that."
+                            + " Otherwise delete the connector and create it again with "
+                            + SourceSettings.STARTUP
+                            + "="
+                            + SourceSettings.COPY
+                            + ". MongoDB reported: "
+                            + Failures.text(failure));
+        }
         return Failures.translated("cannot read changes", failure);
     }
 

@@ -98,4 +98,9 @@ public final class SinkSettings {
     public static boolean deletes(Settings settings) {
         return settings.flag(DELETES);
     }
+
+    /** Returns true if documents are replaced according to their external versions. */
+    public static boolean inserts(Settings settings) {
+        return !appends(settings) && !settings.text(METHOD).equals(UPSERT);
+    }
 }

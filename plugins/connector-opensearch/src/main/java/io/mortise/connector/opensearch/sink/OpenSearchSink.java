@@ -52,6 +52,14 @@ public final class OpenSearchSink implements SinkConnector {
         return SinkSettings.byKey(settings);
     }
 
+    /** The offset is part of an id by position, and of the version of an insert. */
+    @Override
+    public RecordIdentity recordIdentity(Settings settings) {
+        return SinkSettings.byKey(settings) && !SinkSettings.inserts(settings)
+                ? RecordIdentity.OTHER
+                : RecordIdentity.OFFSET;
+    }
+
     @Override
     public SinkTask task(TaskContext context) {
         return new OpenSearchSinkTask(context);

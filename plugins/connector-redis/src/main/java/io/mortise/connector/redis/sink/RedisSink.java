@@ -58,6 +58,11 @@ public final class RedisSink implements SinkConnector {
         return true;
     }
 
+    @Override
+    public boolean acceptsReusedOffsets(Settings settings) {
+        return true;
+    }
+
     /** Positions are written in the same MULTI as the data. */
     @Override
     public Guarantee guarantee(Settings settings) {

@@ -69,6 +69,13 @@ public final class ConnectorBroker implements AutoCloseable {
                 EmbeddedBroker.builder(data).plugins(plugins).port("kafka", kafkaPort).start());
     }
 
+    /** Restores a backup into an empty directory, and starts a broker there. */
+    public static ConnectorBroker restore(Path backup, Path data, String... connectorPlugins)
+            throws IOException, InterruptedException {
+        EmbeddedBroker.builder(data).plugins("storage-segment").restore(backup);
+        return start(data, connectorPlugins);
+    }
+
     /** Returns the bootstrap address for Kafka clients. */
     public String bootstrap() {
         return "127.0.0.1:" + broker.port("kafka");
@@ -105,6 +112,14 @@ public final class ConnectorBroker implements AutoCloseable {
         return response.body().length == 0
                 ? MAPPER.createObjectNode()
                 : MAPPER.readTree(response.body());
+    }
+
+    /** Writes a backup to a new file. */
+    public void backup(Path file) throws IOException {
+        request(
+                "POST",
+                "/backups",
+                MAPPER.createObjectNode().put("file", file.toString()).toString());
     }
 
     /** Creates a topic that is stored on disk. */

@@ -23,6 +23,11 @@ public interface OtherSystem extends AutoCloseable {
     /** Creates a place for a sink to write to, unless the server creates it automatically. */
     default void prepareSink(String place) throws Exception {}
 
+    /** Returns the server-specific settings of a sink. */
+    default Map<String, String> sinkSettings() {
+        return Map.of();
+    }
+
     /** Creates a place for a source to read, and returns the server-specific source settings. */
     default Map<String, String> prepareSource(String place) throws Exception {
         return Map.of();

@@ -65,6 +65,11 @@ public final class ResponseFrame {
         return splice(buffer, writable.splices(), LENGTH_BYTES + length);
     }
 
+    /** Takes ownership of a response that is already encoded. */
+    public static ResponseFrame of(ByteBuf encoded) {
+        return splice(encoded, List.of(), encoded.readableBytes());
+    }
+
     private static int recordBytes(ApiMessage body) {
         if (!(body instanceof FetchResponseData fetch)) {
             return 0;

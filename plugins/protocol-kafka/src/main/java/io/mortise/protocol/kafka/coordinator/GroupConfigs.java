@@ -168,6 +168,16 @@ public final class GroupConfigs implements AutoCloseable {
                                         : alter(tenant, group, change, false));
     }
 
+    /** Removes the configs of all groups of a tenant. Blocks. */
+    public void removeAll(TenantId tenant) {
+        for (String group : groups(tenant)) {
+            String name = prefix(tenant) + group;
+            for (String text = texts.get(name); text != null; text = texts.get(name)) {
+                definitions.replace(name, text, null).toCompletableFuture().join();
+            }
+        }
+    }
+
     private Map<String, String> checked(
             TenantId tenant,
             String group,

@@ -3,6 +3,8 @@
 
 package io.mortise.protocol.kafka.coordinator;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
@@ -15,7 +17,9 @@ import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Manages one group coordinator per tenant. A coordinator starts on the tenant's first group
@@ -34,11 +38,14 @@ public final class GroupCoordinators implements AutoCloseable {
     private static final Map<String, String> CONFIGS =
             Map.of("durability", "DISK", "cleanup.policy", "compact");
 
+    private static final long LOAD_POLL_NANOS = 10_000_000;
+    private static final int MAX_LOAD_POLLS = 50;
+
     private final ProtocolContext context;
     private final GroupSettings settings;
     private final GroupConfigs configs;
     private final Map<TenantId, TenantGroups> started = new HashMap<>();
-    private final Map<TenantId, Boolean> starting = new HashMap<>();
+    private final Map<TenantId, CompletableFuture<Void>> starting = new HashMap<>();
     private volatile boolean ready;
     private boolean closed;
 
@@ -69,10 +76,18 @@ public final class GroupCoordinators implements AutoCloseable {
         if (groups != null) {
             return groups.groups();
         }
-        if (!closed && starting.putIfAbsent(tenant, true) == null) {
+        if (!closed && starting.putIfAbsent(tenant, new CompletableFuture<>()) == null) {
             context.scheduler().execute(() -> start(tenant));
         }
         return null;
+    }
+
+    /**
+     * Returns a stage that completes when the current attempt to start a coordinator has failed, or
+     * when the coordinator has had half a second to load its groups.
+     */
+    public synchronized CompletionStage<Void> startEnded(TenantId tenant) {
+        return starting.getOrDefault(tenant, CompletableFuture.completedFuture(null));
     }
 
     /** Returns the tenant's coordinator, or null if it is not running. */
@@ -97,11 +112,22 @@ public final class GroupCoordinators implements AutoCloseable {
     }
 
     private synchronized void finish(TenantId tenant, @Nullable TenantGroups groups) {
-        starting.remove(tenant);
+        CompletableFuture<Void> start = requireNonNull(starting.remove(tenant));
+        completeWhenLoaded(start, closed ? null : groups, MAX_LOAD_POLLS);
         if (groups != null && closed) {
             groups.close();
         } else if (groups != null) {
             started.put(tenant, groups);
+        }
+    }
+
+    private void completeWhenLoaded(
+            CompletableFuture<Void> start, @Nullable TenantGroups groups, int polls) {
+        if (groups == null || polls == 0 || groups.loaded()) {
+            start.complete(null);
+        } else {
+            context.scheduler()
+                    .schedule(() -> completeWhenLoaded(start, groups, polls - 1), LOAD_POLL_NANOS);
         }
     }
 

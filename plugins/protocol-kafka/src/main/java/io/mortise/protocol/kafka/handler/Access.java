@@ -4,6 +4,7 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -91,6 +92,14 @@ final class Access {
 
     static boolean cluster(Identity client, Operation operation) {
         return client.may(operation, ResourceType.CLUSTER, CLUSTER);
+    }
+
+    /**
+     * Like {@link #cluster}, for requests about the nodes, which all tenants share. Only the rules
+     * of the default tenant can allow them.
+     */
+    static boolean broker(Identity client, Operation operation) {
+        return client.principal().tenant().equals(TenantId.DEFAULT) && cluster(client, operation);
     }
 
     /**

@@ -38,7 +38,7 @@ public final class AlterReplicaLogDirsHandler
 
     @Override
     public void handle(Request<AlterReplicaLogDirsRequestData> request) {
-        if (!Access.cluster(request.connection().identity(), Operation.ALTER)) {
+        if (!Access.broker(request.connection().identity(), Operation.ALTER)) {
             request.respond(answer(request, (_, _, _) -> Errors.CLUSTER_AUTHORIZATION_FAILED));
             return;
         }

@@ -35,16 +35,15 @@ record AlterUserScramCredentialsHandler(SecurityAdministration security)
         request.message()
                 .upsertions()
                 .forEach(it -> byUser.computeIfAbsent(it.name(), _ -> new ScramChange()).add(it));
-        List<AccessRule> rules = security.access().rules();
+        List<AccessRule> rules = security.rulesForUsers(client);
         ApiError denied = security.onUsersAndRules(client, Operation.ALTER);
         // Check all changes before applying any: creating the first user ends unrestricted access.
         var response = new AlterUserScramCredentialsResponseData();
         byUser.forEach(
                 (user, change) -> {
                     ApiError error =
-                            denied.isFailure()
-                                    ? denied
-                                    : SecurityAdministration.takeOver(client, user, rules);
+                            denied.isFailure() ? denied : security.takeOver(client, user, rules);
+                    error = error.isFailure() ? error : security.onName(client, user);
                     error = error.isFailure() ? error : change.fault();
                     response.results()
                             .add(

@@ -28,10 +28,20 @@ final class Brokers {
                 found = endpoint;
             }
         }
-        return found == null
-                ? new Broker.Endpoint(
-                        listener, local(connection).getHostString(), local(connection).getPort())
-                : found;
+        return found == null ? reached(connection) : found;
+    }
+
+    /**
+     * Returns the address that the client has used, which stands for a listener that has closed.
+     * The channel of a relayed connection has the address of the peer link instead.
+     */
+    private static Broker.Endpoint reached(KafkaConnection connection) {
+        Broker.Endpoint relay = connection.connection().relayEndpoint();
+        InetSocketAddress local = local(connection);
+        return relay != null
+                ? relay
+                : new Broker.Endpoint(
+                        connection.connection().listener(), local.getHostString(), local.getPort());
     }
 
     /**
@@ -63,9 +73,31 @@ final class Brokers {
                 .toList();
     }
 
-    /** Returns true if a replica assignment names exactly the nodes that store every partition. */
+    /**
+     * Returns true if the client has addressed another broker, which relays the connection. An
+     * address that this node advertises too, such as a load balancer's, stands for this node.
+     */
+    static boolean addressesAnotherBroker(KafkaConnection connection, Broker broker) {
+        Broker.Endpoint reached = connection.connection().relayEndpoint();
+        var cluster = AdvertisedCluster.of(connection, broker);
+        return reached != null
+                && !cluster.controller().endpoints().contains(reached)
+                && (!cluster.spread()
+                        || cluster.nodes().stream()
+                                .anyMatch(it -> it.endpoints().contains(reached)));
+    }
+
+    /**
+     * Returns true if a replica assignment names exactly the nodes that store every partition, or
+     * only broker nodes.
+     */
     static boolean isFullAssignment(Broker broker, List<Integer> assignment) {
-        return assignment.stream().sorted().toList().equals(broker.replicas().all());
+        return assignment.stream().sorted().toList().equals(broker.replicas().all())
+                || (!assignment.isEmpty()
+                        && broker.brokerNodes().stream()
+                                .map(Broker.Node::id)
+                                .toList()
+                                .containsAll(assignment));
     }
 
     private static InetSocketAddress local(KafkaConnection connection) {

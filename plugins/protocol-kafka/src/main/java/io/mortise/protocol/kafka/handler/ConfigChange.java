@@ -160,7 +160,7 @@ final class ConfigChange {
      * succeed because Kafka's reassignment tool always deletes throttles when it finishes.
      */
     private void alterBroker(ConfigEdits edits, Completions.Failure failure) {
-        if (!Access.cluster(connection.identity(), Operation.ALTER_CONFIGS)) {
+        if (!Access.broker(connection.identity(), Operation.ALTER_CONFIGS)) {
             failure.failed(Errors.CLUSTER_AUTHORIZATION_FAILED, "not authorized to alter configs");
             return;
         }

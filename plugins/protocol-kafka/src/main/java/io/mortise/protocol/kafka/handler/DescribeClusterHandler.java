@@ -31,12 +31,16 @@ public final class DescribeClusterHandler implements RequestHandler<DescribeClus
                             .setErrorMessage("only the endpoint type for brokers is supported"));
             return;
         }
+        var cluster = AdvertisedCluster.of(request.connection(), services.broker());
         DescribeClusterResponseData response =
                 new DescribeClusterResponseData()
                         .setEndpointType(BROKERS)
                         .setClusterId(services.broker().clusterId())
-                        .setControllerId(services.broker().self().id());
-        for (Broker.Node node : Brokers.advertised(request.connection(), services.broker())) {
+                        .setControllerId(cluster.controller().id());
+        for (Broker.Node node :
+                cluster.spread()
+                        ? cluster.nodes()
+                        : Brokers.advertised(request.connection(), services.broker())) {
             Broker.Endpoint endpoint = Brokers.endpoint(request.connection(), node);
             response.brokers()
                     .add(

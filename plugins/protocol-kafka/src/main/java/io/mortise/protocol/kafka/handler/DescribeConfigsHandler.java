@@ -126,9 +126,12 @@ public final class DescribeConfigsHandler implements RequestHandler<DescribeConf
 
         private void describeBroker(DescribeConfigsResource asked, DescribeConfigsResult result) {
             String self = Integer.toString(services.broker().self().id());
-            if (!Access.cluster(connection.identity(), Operation.DESCRIBE_CONFIGS)) {
+            if (!Access.broker(connection.identity(), Operation.DESCRIBE_CONFIGS)) {
                 fail(result, Errors.CLUSTER_AUTHORIZATION_FAILED);
-            } else if (asked.resourceName().equals(self)) {
+            } else if (asked.resourceName().equals(self)
+                    || services.broker().brokerNodes().stream()
+                            .anyMatch(
+                                    it -> asked.resourceName().equals(Integer.toString(it.id())))) {
                 if (brokerKeys == null) {
                     brokerKeys =
                             CompletableFuture.supplyAsync(

@@ -44,7 +44,7 @@ public final class DescribeLogDirsHandler implements RequestHandler<DescribeLogD
 
     @Override
     public void handle(Request<DescribeLogDirsRequestData> request) {
-        if (!Access.cluster(request.connection().identity(), Operation.DESCRIBE)) {
+        if (!Access.broker(request.connection().identity(), Operation.DESCRIBE)) {
             request.respond(failed(Errors.CLUSTER_AUTHORIZATION_FAILED));
             return;
         }

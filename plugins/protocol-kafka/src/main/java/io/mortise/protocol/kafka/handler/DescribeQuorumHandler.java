@@ -33,7 +33,7 @@ public final class DescribeQuorumHandler implements RequestHandler<DescribeQuoru
     @Override
     public void handle(Request<DescribeQuorumRequestData> request) {
         var response = new DescribeQuorumResponseData();
-        if (!Access.cluster(request.connection().identity(), Operation.DESCRIBE)) {
+        if (!Access.broker(request.connection().identity(), Operation.DESCRIBE)) {
             Errors denied = Errors.CLUSTER_AUTHORIZATION_FAILED;
             request.respond(response.setErrorCode(denied.code()).setErrorMessage(denied.message()));
             return;

@@ -7,7 +7,6 @@ import io.mortise.protocol.kafka.mapping.TopicIds;
 import io.mortise.protocol.kafka.session.Identity;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
-import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.ResourceType;
@@ -99,24 +98,25 @@ public final class DescribeTopicPartitionsHandler
         answer.setTopicId(TopicIds.kafka(topic.id()))
                 .setIsInternal(topic.internal())
                 .setTopicAuthorizedOperations(Access.operations(client, ResourceType.TOPIC, name));
+        var cluster = AdvertisedCluster.of(request.connection(), services.broker());
         int end = Math.min(topic.partitionCount(), from + room);
         for (int i = from; i < end; i++) {
-            answer.partitions().add(describe(topic.partition(i), i));
+            answer.partitions().add(describe(cluster, topic.partition(i), i));
         }
         return answer;
     }
 
     private DescribeTopicPartitionsResponsePartition describe(
-            @Nullable Partition partition, int index) {
+            AdvertisedCluster cluster, @Nullable Partition partition, int index) {
         var answer = new DescribeTopicPartitionsResponsePartition().setPartitionIndex(index);
         if (partition == null) {
             return answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
         }
-        Broker.ReplicaSet replicas = services.broker().replicas();
-        return answer.setLeaderId(services.broker().self().id())
+        AdvertisedCluster.Assignment assigned = cluster.assignment(partition);
+        return answer.setLeaderId(assigned.leader())
                 .setLeaderEpoch(partition.leaderEpoch())
-                .setReplicaNodes(replicas.all())
-                .setIsrNodes(replicas.inSync())
+                .setReplicaNodes(assigned.replicas())
+                .setIsrNodes(assigned.inSync())
                 .setEligibleLeaderReplicas(List.of())
                 .setLastKnownElr(List.of());
     }

@@ -57,6 +57,9 @@ final class FetchOperation {
      */
     private static final int MIN_VERSION_FOR_EMPTY_BATCH = 5;
 
+    /** Enough for a block that is cached. */
+    private static final int MIN_COLD_WAIT_MILLIS = 50;
+
     private final Services services;
     private final Request<FetchRequestData> request;
     private final KafkaConnection connection;
@@ -81,8 +84,16 @@ final class FetchOperation {
     private boolean timeOver;
     private boolean done;
 
-    /** True if a read returned only empty batches and the log continues after them. */
+    /**
+     * True if a read returned only empty batches and the log continues after them, or if a read
+     * from the object store has completed.
+     */
     private boolean moreToRead;
+
+    /**
+     * True if the response waits for a read from the object store, although it has enough bytes.
+     */
+    private boolean awaitsCold;
 
     private FetchOperation(
             Services services,
@@ -138,6 +149,7 @@ final class FetchOperation {
         reading = true;
         settled = false;
         moreToRead = false;
+        awaitsCold = false;
         limit =
                 (int)
                         Math.max(
@@ -188,6 +200,10 @@ final class FetchOperation {
             take(slot, cached);
             return true;
         }
+        if (offset < log.localStartOffset()) {
+            readCold(slot, log, maxBytes);
+            return true;
+        }
         // If the callback runs before read() returns, the caller's loop continues instead of the
         // callback.
         boolean[] turn = new boolean[2];
@@ -207,6 +223,34 @@ final class FetchOperation {
                 });
         turn[1] = true;
         return turn[0];
+    }
+
+    /** Takes the result of an earlier read from the object store, or starts one without waiting. */
+    private void readCold(FetchSlot slot, Partition log, int maxBytes) {
+        var cold = connection.coldFetches();
+        int bytesBefore = bytes;
+        if (cold.take(
+                log,
+                slot.readOffset(),
+                sees,
+                (batches, refusal) -> onRead(slot, batches, refusal))) {
+            settled |= bytes > bytesBefore; // Waiting for more would drop them.
+        } else {
+            awaitsCold = cold.isWorthWaiting();
+            cold.start(
+                    log,
+                    slot.readOffset(),
+                    Math.max(1, maxBytes),
+                    sees,
+                    connection.loop(),
+                    connection.memory(),
+                    this::onColdRead);
+        }
+    }
+
+    private void onColdRead() {
+        moreToRead = true;
+        readAgain();
     }
 
     private void onRead(
@@ -293,7 +337,13 @@ final class FetchOperation {
     }
 
     private void decide() {
-        if (settled || timeOver || bytes >= request.message().minBytes() || targets.size() == 0) {
+        if (awaitsCold && !settled && deadline == null) {
+            timeOver = false;
+        } else if (awaitsCold && !settled && timeOver) {
+            connection.coldFetches().waitedInVain();
+        }
+        boolean enough = bytes >= request.message().minBytes() && !awaitsCold;
+        if (settled || timeOver || enough || targets.size() == 0) {
             respond();
             return;
         }
@@ -315,7 +365,8 @@ final class FetchOperation {
 
     private void waitForMore() {
         if (deadline == null) {
-            int millis = request.message().maxWaitMs();
+            int millis =
+                    Math.max(request.message().maxWaitMs(), awaitsCold ? MIN_COLD_WAIT_MILLIS : 0);
             deadline = connection.loop().schedule(this::endWait, millis, TimeUnit.MILLISECONDS);
         }
         targets.await(connection.loop(), this::readAgain);

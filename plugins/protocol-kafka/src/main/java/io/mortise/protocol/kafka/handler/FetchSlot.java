@@ -257,6 +257,7 @@ final class FetchSlot {
      *     advances past the skipped offsets
      */
     void answer(FetchResponseData response, boolean acceptsEmptyBatch) {
+        List<AbortedTransaction> aborted = resolveAborted();
         Partition log = error == Errors.NONE ? partition : null;
         toldError = error;
         toldHighWatermark = log == null ? UNKNOWN : log.highWatermark();
@@ -276,15 +277,29 @@ final class FetchSlot {
             data.setDivergingEpoch(diverging);
         }
         if (sees == Visibility.STABLE) {
-            data.setAbortedTransactions(log == null || records == null ? List.of() : aborted(log));
+            data.setAbortedTransactions(aborted);
         }
         records = null;
         topic.answerIn(response).partitions().add(data);
     }
 
-    /** Returns the aborted transactions whose records the client must skip. */
-    private List<AbortedTransaction> aborted(Partition log) {
-        return log.abortedTransactions(readOffset(), recordsEnd).stream()
+    /**
+     * Returns the aborted transactions whose records the client must skip. The log forgets those
+     * before its start, so the records are discarded if the start has passed them since the read.
+     */
+    private List<AbortedTransaction> resolveAborted() {
+        Partition log = readable();
+        if (sees != Visibility.STABLE || log == null || records == null) {
+            return List.of();
+        }
+        var ofRead = records.lease().abortedTransactions();
+        var aborted = ofRead == null ? log.abortedTransactions(readOffset(), recordsEnd) : ofRead;
+        if (readOffset() < log.logStartOffset()) {
+            error = Errors.OFFSET_OUT_OF_RANGE;
+            releaseRecords();
+            return List.of();
+        }
+        return aborted.stream()
                 .map(
                         it ->
                                 new AbortedTransaction()

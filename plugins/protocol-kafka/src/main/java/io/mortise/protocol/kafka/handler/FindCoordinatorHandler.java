@@ -12,11 +12,18 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Handles FindCoordinator. This node coordinates all groups and transactional ids. */
+import java.util.List;
+
+/**
+ * Handles FindCoordinator. This node coordinates all groups and transactional ids. The response
+ * waits briefly for a group coordinator that is starting, because librdkafka would retry only after
+ * a second.
+ */
 public final class FindCoordinatorHandler implements RequestHandler<FindCoordinatorRequestData> {
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
     private static final short WITH_KEYS = 4;
+    private static final long START_WAIT_MILLIS = 2_000;
 
     private final Services services;
     private final GroupCoordinators coordinators;
@@ -28,17 +35,32 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
 
     @Override
     public void handle(Request<FindCoordinatorRequestData> request) {
-        FindCoordinatorRequestData asked = request.message();
-        if (request.version() >= WITH_KEYS) {
-            request.respond(
-                    new FindCoordinatorResponseData()
-                            .setCoordinators(
-                                    asked.coordinatorKeys().stream()
-                                            .map(key -> find(request, key))
-                                            .toList()));
+        List<Coordinator> found = findAll(request);
+        if (found.stream()
+                .noneMatch(it -> it.errorCode() == Errors.COORDINATOR_NOT_AVAILABLE.code())) {
+            respond(request, found);
             return;
         }
-        Coordinator found = find(request, asked.key());
+        request.continueAfter(
+                coordinators.startEnded(Services.tenant(request.connection())),
+                START_WAIT_MILLIS,
+                () -> respond(request, findAll(request)));
+    }
+
+    private List<Coordinator> findAll(Request<FindCoordinatorRequestData> request) {
+        FindCoordinatorRequestData asked = request.message();
+        List<String> keys =
+                request.version() >= WITH_KEYS ? asked.coordinatorKeys() : List.of(asked.key());
+        return keys.stream().map(key -> find(request, key)).toList();
+    }
+
+    private static void respond(
+            Request<FindCoordinatorRequestData> request, List<Coordinator> all) {
+        if (request.version() >= WITH_KEYS) {
+            request.respond(new FindCoordinatorResponseData().setCoordinators(all));
+            return;
+        }
+        Coordinator found = all.getFirst();
         request.respond(
                 new FindCoordinatorResponseData()
                         .setErrorCode(found.errorCode())
@@ -70,7 +92,8 @@ public final class FindCoordinatorHandler implements RequestHandler<FindCoordina
     }
 
     private Coordinator here(Request<?> request, String key) {
-        Broker.Node self = services.broker().self();
+        Broker.Node self =
+                AdvertisedCluster.of(request.connection(), services.broker()).coordinator(key);
         Broker.Endpoint endpoint = Brokers.endpoint(request.connection(), self);
         return new Coordinator()
                 .setKey(key)

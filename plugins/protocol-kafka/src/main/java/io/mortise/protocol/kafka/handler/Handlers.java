@@ -9,6 +9,7 @@ import io.mortise.protocol.kafka.session.Api;
 import io.mortise.protocol.kafka.session.ApiTable;
 import io.mortise.protocol.kafka.share.ShareSessions;
 import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.protocol.StatelessProtocolContext;
 
 /** Registers the request handlers of the supported APIs. */
 public final class Handlers {
@@ -61,6 +62,20 @@ public final class Handlers {
         addTransactions(apis, services, groups, calls, audit);
         addShareAndStreamsGroups(apis, services, groups, audit);
         return apis;
+    }
+
+    /** Builds the table of a broker node, which logs clients in and serves their fetches. */
+    public static ApiTable ofBrokerNode(
+            StatelessProtocolContext context, Services services, FetchSessions sessions) {
+        ApiTable apis = new ApiTable();
+        return apis.add(
+                        Api.FETCH,
+                        new MirroredFetchHandler(
+                                context, services, new FetchHandler(services, sessions)))
+                .add(Api.SASL_HANDSHAKE, new SaslHandshakeHandler())
+                .add(Api.SASL_AUTHENTICATE, new SaslAuthenticateHandler())
+                .add(Api.API_VERSIONS, new ApiVersionsHandler(apis))
+                .forwardOthers(context);
     }
 
     private static void addTransactions(
@@ -134,7 +149,7 @@ public final class Handlers {
                 .add(Api.LEAVE_GROUP, new LeaveGroupHandler(groups))
                 .add(Api.SYNC_GROUP, new SyncGroupHandler(groups))
                 .add(Api.DESCRIBE_GROUPS, new DescribeGroupsHandler<>(groups, GroupKind.classic()))
-                .add(Api.LIST_GROUPS, new ListGroupsHandler(groups))
+                .add(Api.LIST_GROUPS, new ListGroupsHandler(services, groups))
                 .add(
                         Api.DELETE_GROUPS,
                         new AuditedHandler<>(audit, new DeleteGroupsHandler(groups)))

@@ -15,15 +15,22 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles ListGroups, which lists the groups that the client may describe, filtered by state and
- * type.
+ * type. Clients ask every broker and join the answers, so only the active node lists groups.
  */
 public final class ListGroupsHandler extends GroupHandler<ListGroupsRequestData> {
-    public ListGroupsHandler(GroupCoordinators coordinators) {
+    private final Services services;
+
+    public ListGroupsHandler(Services services, GroupCoordinators coordinators) {
         super(coordinators);
+        this.services = services;
     }
 
     @Override
     void handle(Request<ListGroupsRequestData> request, Groups groups) {
+        if (Brokers.addressesAnotherBroker(request.connection(), services.broker())) {
+            request.respond(new ListGroupsResponseData());
+            return;
+        }
         Identity client = request.connection().identity();
         respond(
                 request,

@@ -128,12 +128,17 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
         if (which == ListOffsetsRequest.LATEST_TIMESTAMP) {
             answer.setOffset(end(request, log));
             setEpoch(request, answer, log.leaderEpoch());
-        } else if (which == ListOffsetsRequest.EARLIEST_TIMESTAMP
-                || which == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+        } else if (which == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
             answer.setOffset(log.logStartOffset());
             setEpoch(request, answer, log.leaderEpoch());
-        } else if (which != ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
-                && which != ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+        } else if (which == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+            answer.setOffset(log.localStartOffset());
+            setEpoch(request, answer, log.leaderEpoch());
+        } else if (which == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+            answer.setOffset(Math.max(-1, log.remoteEndOffset() - 1));
+        } else if (which == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+            answer.setOffset(log.remoteEndOffset());
+        } else {
             answer.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         }
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 
 /**
  * Handles ListTransactions (KIP-664), which lists the matching transactional ids that the client
- * may describe.
+ * may describe. Like groups, they are listed by the active node only.
  */
 record ListTransactionsHandler(Services services, TransactionCalls calls)
         implements RequestHandler<ListTransactionsRequestData> {
@@ -28,6 +28,8 @@ record ListTransactionsHandler(Services services, TransactionCalls calls)
         Executor aside = services.scheduler()::execute;
         CompletableFuture<ListTransactionsResponseData> listed =
                 calls.used(request)
+                                && !Brokers.addressesAnotherBroker(
+                                        request.connection(), services.broker())
                         ? calls.coordinator(request)
                                 .thenCompose(
                                         it ->

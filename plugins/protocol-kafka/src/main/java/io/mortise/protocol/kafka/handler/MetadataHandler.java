@@ -27,21 +27,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Handles Metadata, which returns nodes and topics. A missing topic is created if the request
- * allows it; the first response then has LEADER_NOT_AVAILABLE and the client retries.
+ * allows it. The response waits briefly for that, because librdkafka would retry only after a
+ * second, and otherwise has LEADER_NOT_AVAILABLE.
  */
 public final class MetadataHandler implements RequestHandler<MetadataRequestData> {
     private static final short EXPLICIT_AUTO_CREATE = 4;
     private static final short NULL_IS_ALL = 1;
     private static final short NULL_NAMES = 12;
 
+    private static final long CREATION_WAIT_MILLIS = 500;
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final Logger LOG = LoggerFactory.getLogger(MetadataHandler.class);
 
@@ -50,8 +55,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
     private final AtomicLong warnedNanos;
 
     /**
-     * The error of the last failed automatic creation of each topic. It is returned once, to the
-     * next request for that topic.
+     * The error of the last failed automatic creation of each topic. It is returned once, in the
+     * next response for that topic.
      */
     private final Map<String, Errors> failedCreations = new ConcurrentHashMap<>();
 
@@ -62,12 +67,33 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
 
     @Override
     public void handle(Request<MetadataRequestData> request) {
+        List<CompletableFuture<?>> creations = new ArrayList<>(0);
+        MetadataResponseData response =
+                response(request, name -> creations.add(create(request.connection(), name)));
+        if (creations.isEmpty()) {
+            request.respond(response);
+            return;
+        }
+        request.continueAfter(
+                CompletableFuture.allOf(creations.toArray(CompletableFuture[]::new)),
+                CREATION_WAIT_MILLIS,
+                () -> request.respond(response(request, _ -> {})));
+    }
+
+    /**
+     * Describes the nodes and the requested topics as they are now.
+     *
+     * @param creator receives the name of each missing topic that the request may create
+     */
+    private MetadataResponseData response(
+            Request<MetadataRequestData> request, Consumer<String> creator) {
         KafkaConnection connection = request.connection();
+        var cluster = AdvertisedCluster.of(connection, services.broker());
         MetadataResponseData response =
                 new MetadataResponseData()
                         .setClusterId(services.broker().clusterId())
-                        .setControllerId(services.broker().self().id());
-        for (Broker.Node node : nodes(request)) {
+                        .setControllerId(cluster.controller().id());
+        for (Broker.Node node : nodes(request, cluster)) {
             Broker.Endpoint endpoint = Brokers.endpoint(connection, node);
             response.brokers()
                     .add(
@@ -76,40 +102,45 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                                     .setHost(endpoint.host())
                                     .setPort(endpoint.port()));
         }
-        addTopics(request, response);
+        addTopics(request, cluster, response, creator);
         if (request.message().includeClusterAuthorizedOperations()) {
             response.setClusterAuthorizedOperations(
                     Access.clusterOperations(connection.identity()));
         }
-        request.respond(response);
+        return response;
     }
 
     /**
      * Returns the nodes to advertise. Producers and consumers learn all of them, so that they find
-     * the next active node. A request for no topics gets only this node, because the admin client
-     * sends ListGroups and ListTransactions to every node of that response, each of which would
-     * relay them to this one.
+     * the next active node. A request for no topics gets only the controller, because the admin
+     * client sends ListGroups and ListTransactions to every node of that response, and fails if one
+     * of them is down.
      */
-    private List<Broker.Node> nodes(Request<MetadataRequestData> request) {
+    private static List<Broker.Node> nodes(
+            Request<MetadataRequestData> request, AdvertisedCluster cluster) {
         List<MetadataRequestTopic> asked = request.message().topics();
         return request.version() >= NULL_IS_ALL && asked != null && asked.isEmpty()
-                ? List.of(services.broker().self())
-                : Brokers.distinct(request.connection(), services.broker());
+                ? List.of(cluster.controller())
+                : cluster.nodes();
     }
 
-    private void addTopics(Request<MetadataRequestData> request, MetadataResponseData response) {
+    private void addTopics(
+            Request<MetadataRequestData> request,
+            AdvertisedCluster cluster,
+            MetadataResponseData response,
+            Consumer<String> creator) {
         List<MetadataRequestTopic> asked = request.message().topics();
         boolean all = asked == null || (request.version() < NULL_IS_ALL && asked.isEmpty());
         if (!all) {
             for (MetadataRequestTopic topic : asked) {
-                response.topics().add(one(request, topic));
+                response.topics().add(one(request, cluster, topic, creator));
             }
             return;
         }
         Identity client = request.connection().identity();
         for (Topic topic : services.topics().all(client.principal().tenant())) {
             if (Services.visible(topic) && Access.seesTopic(client, topic.name())) {
-                response.topics().add(describe(request, topic));
+                response.topics().add(describe(request, cluster, topic));
             }
         }
     }
@@ -119,7 +150,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
      * empty.
      */
     private MetadataResponseTopic one(
-            Request<MetadataRequestData> request, MetadataRequestTopic asked) {
+            Request<MetadataRequestData> request,
+            AdvertisedCluster cluster,
+            MetadataRequestTopic asked,
+            Consumer<String> creator) {
         @Nullable String name = asked.topicId().equals(Uuid.ZERO_UUID) ? asked.name() : null;
         Topic topic =
                 name == null
@@ -127,10 +161,10 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                         : services.find(request.connection(), name);
         if (topic != null) {
             return Access.describeTopic(request.connection().identity(), topic.name())
-                    ? describe(request, topic)
+                    ? describe(request, cluster, topic)
                     : failed(request, asked, unauthorized(name));
         }
-        Errors error = name == null ? Errors.UNKNOWN_TOPIC_ID : missing(request, name);
+        Errors error = name == null ? Errors.UNKNOWN_TOPIC_ID : missing(request, name, creator);
         return failed(request, asked, error);
     }
 
@@ -147,7 +181,8 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                 .setErrorCode(error.code());
     }
 
-    private Errors missing(Request<MetadataRequestData> request, String name) {
+    private Errors missing(
+            Request<MetadataRequestData> request, String name, Consumer<String> creator) {
         Identity client = request.connection().identity();
         if (!TopicNames.legal(name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
@@ -162,18 +197,25 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         if (!wanted) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
         }
-        return Access.createTopic(client, name)
-                ? create(request.connection(), name)
-                : Errors.TOPIC_AUTHORIZATION_FAILED;
-    }
-
-    private Errors create(KafkaConnection connection, String name) {
-        String key = Services.tenant(connection) + "/" + name;
-        Errors earlier = failedCreations.remove(key);
+        if (!Access.createTopic(client, name)) {
+            return Errors.TOPIC_AUTHORIZATION_FAILED;
+        }
+        Errors earlier = failedCreations.remove(key(request.connection(), name));
         if (earlier != null) {
             return earlier;
         }
-        services.topics()
+        creator.accept(name);
+        return Errors.LEADER_NOT_AVAILABLE;
+    }
+
+    private static String key(KafkaConnection connection, String name) {
+        return Services.tenant(connection) + "/" + name;
+    }
+
+    /** Creates a topic. The future completes when its partitions are open, or fails. */
+    private CompletableFuture<?> create(KafkaConnection connection, String name) {
+        String key = key(connection, name);
+        return services.topics()
                 .createAutomatically(Services.tenant(connection), name)
                 .whenComplete(
                         (topic, thrown) -> {
@@ -182,8 +224,9 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
                             } else {
                                 warnings.topicCreated(topic, true);
                             }
-                        });
-        return Errors.LEADER_NOT_AVAILABLE;
+                        })
+                .thenCompose(Topic::opened)
+                .toCompletableFuture();
     }
 
     /**
@@ -209,14 +252,15 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         return error == Errors.NOT_CONTROLLER ? Errors.LEADER_NOT_AVAILABLE : error;
     }
 
-    private MetadataResponseTopic describe(Request<MetadataRequestData> request, Topic topic) {
+    private MetadataResponseTopic describe(
+            Request<MetadataRequestData> request, AdvertisedCluster cluster, Topic topic) {
         MetadataResponseTopic answer =
                 new MetadataResponseTopic()
                         .setName(topic.name())
                         .setTopicId(TopicIds.kafka(topic.id()))
                         .setIsInternal(topic.internal());
         for (int i = 0; i < topic.partitionCount(); i++) {
-            answer.partitions().add(describe(topic.partition(i), i));
+            answer.partitions().add(describe(cluster, topic.partition(i), i));
         }
         if (request.message().includeTopicAuthorizedOperations()) {
             answer.setTopicAuthorizedOperations(
@@ -226,15 +270,16 @@ public final class MetadataHandler implements RequestHandler<MetadataRequestData
         return answer;
     }
 
-    private MetadataResponsePartition describe(@Nullable Partition partition, int index) {
+    private MetadataResponsePartition describe(
+            AdvertisedCluster cluster, @Nullable Partition partition, int index) {
         MetadataResponsePartition answer = new MetadataResponsePartition().setPartitionIndex(index);
         if (partition == null) {
             return answer.setErrorCode(Errors.LEADER_NOT_AVAILABLE.code()).setLeaderId(-1);
         }
-        Broker.ReplicaSet replicas = services.broker().replicas();
-        return answer.setLeaderId(services.broker().self().id())
+        AdvertisedCluster.Assignment assigned = cluster.assignment(partition);
+        return answer.setLeaderId(assigned.leader())
                 .setLeaderEpoch(partition.leaderEpoch())
-                .setReplicaNodes(replicas.all())
-                .setIsrNodes(replicas.inSync());
+                .setReplicaNodes(assigned.replicas())
+                .setIsrNodes(assigned.inSync());
     }
 }

@@ -165,6 +165,10 @@ final class ProduceOperation implements Runnable {
             // of resetting their sequence.
             answer.setLogStartOffset(led.logStartOffset());
         }
+        Refusal full = connection.quota().checkStorage();
+        if (full != null) {
+            return refuse(RefusalErrors.of(full), full.message());
+        }
         ByteBuffer bytes = data.records() instanceof MemoryRecords r ? r.buffer() : null;
         long now = services.clock().wallMillis();
         RecordRules rules = RecordRules.of(known, now);

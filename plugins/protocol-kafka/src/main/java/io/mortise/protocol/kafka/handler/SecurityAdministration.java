@@ -3,9 +3,11 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.session.Identity;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 
 import org.apache.kafka.common.protocol.Errors;
@@ -82,10 +84,10 @@ record SecurityAdministration(AccessControl access) {
      * act as the user, so it must not gain permissions that no ACL can grant, such as installing
      * plugins.
      *
-     * @param rules the rules of all tenants, because AMQP clients access other tenants with the
-     *     same password
+     * @param rules from {@link #rulesForUsers}, because AMQP clients of the default tenant access
+     *     other tenants with the same password
      */
-    static ApiError takeOver(Identity client, String user, List<AccessRule> rules) {
+    ApiError takeOver(Identity client, String user, List<AccessRule> rules) {
         if (user.equals(client.principal().name())
                 || client.may(Operation.ALTER, ResourceType.USER, user)) {
             return ApiError.NONE;
@@ -103,6 +105,31 @@ record SecurityAdministration(AccessControl access) {
         return ApiError.NONE;
     }
 
+    /**
+     * Returns {@link ApiError#NONE} if the user exists or the client may create a user of that
+     * name. All tenants share the user names, so those that a tenant creates must end in
+     * {@code @TENANT}.
+     */
+    ApiError onName(Identity client, String user) {
+        TenantId tenant = client.principal().tenant();
+        if (tenant.equals(TenantId.DEFAULT)
+                || user.endsWith("@" + tenant)
+                || access.users().find(tenant, user) != null) {
+            return ApiError.NONE;
+        }
+        return new ApiError(
+                Errors.UNACCEPTABLE_CREDENTIAL,
+                "the name of a new user of tenant '%s' must end in '@%s'"
+                        .formatted(tenant, tenant));
+    }
+
+    /** Returns the rules that can apply to the users of the client's tenant. */
+    List<AccessRule> rulesForUsers(Identity client) {
+        return client.principal().tenant().equals(TenantId.DEFAULT)
+                ? access.rules()
+                : rules(client);
+    }
+
     /** Returns true if the client already has the rule's permission or could grant it to itself. */
     private static boolean withinReach(Identity client, AccessRule rule) {
         if (!rule.tenant().equals(client.principal().tenant())) {
@@ -110,14 +137,23 @@ record SecurityAdministration(AccessControl access) {
         } else if (GRANTED_BY_ACLS.contains(rule.resourceType()) || isKafkasCluster(rule)) {
             return true;
         }
-        // A non-literal pattern is covered only by a rule for all names.
-        String name = rule.patternType() == AccessRule.PatternType.LITERAL ? rule.pattern() : "*";
+        // Any other pattern than one fixed name is covered only by a rule for all names.
+        boolean fixed =
+                rule.patternType() == AccessRule.PatternType.LITERAL && !rule.refersToUserName();
+        String name = fixed ? rule.pattern() : "*";
         return client.may(rule.operation(), rule.resourceType(), name);
     }
 
-    private static boolean allows(AccessRule rule, String user) {
-        return rule.effect() == AccessRule.Effect.ALLOW
-                && rule.principal().equals(AccessRule.USER + user);
+    /** Returns true if the rule allows the user something that it does not allow everyone. */
+    private boolean allows(AccessRule rule, String user) {
+        if (rule.effect() != AccessRule.Effect.ALLOW) {
+            return false;
+        } else if (rule.isForGroup()) {
+            return access.groups(new Principal(rule.tenant(), user, false))
+                    .contains(rule.principal().substring(AccessRule.GROUP.length()));
+        }
+        return rule.principal().equals(AccessRule.USER + user)
+                || (rule.principal().equals(AccessRule.USER + "*") && rule.refersToUserName());
     }
 
     private static boolean isKafkasCluster(AccessRule rule) {

@@ -22,7 +22,7 @@ public final class UpdateFeaturesHandler implements RequestHandler<UpdateFeature
     public void handle(Request<UpdateFeaturesRequestData> request) {
         var response = new UpdateFeaturesResponseData().setErrorMessage(null);
         String fault = fault(request.message());
-        if (!Access.cluster(request.connection().identity(), Operation.ALTER)) {
+        if (!Access.broker(request.connection().identity(), Operation.ALTER)) {
             Errors denied = Errors.CLUSTER_AUTHORIZATION_FAILED;
             response.setErrorCode(denied.code()).setErrorMessage(denied.message());
         } else if (fault != null) {

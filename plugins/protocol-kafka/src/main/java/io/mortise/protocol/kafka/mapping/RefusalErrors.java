@@ -39,7 +39,8 @@ public final class RefusalErrors {
             case NOT_AUTHORIZED -> Errors.TOPIC_AUTHORIZATION_FAILED;
             case QUOTA_EXCEEDED -> Errors.POLICY_VIOLATION;
             case METADATA_UNAVAILABLE -> Errors.NOT_CONTROLLER;
-            case STORAGE_UNAVAILABLE, STORAGE_FAILED -> Errors.KAFKA_STORAGE_ERROR;
+            case STORAGE_UNAVAILABLE, REMOTE_UNAVAILABLE, STORAGE_FAILED ->
+                    Errors.KAFKA_STORAGE_ERROR;
             case NOT_READY -> Errors.LEADER_NOT_AVAILABLE;
             case FENCED_EPOCH -> Errors.FENCED_LEADER_EPOCH;
             case NOT_LEADER, SHUTTING_DOWN -> Errors.NOT_LEADER_OR_FOLLOWER;

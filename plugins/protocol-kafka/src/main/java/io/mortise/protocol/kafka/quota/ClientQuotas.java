@@ -5,6 +5,7 @@ package io.mortise.protocol.kafka.quota;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.plugin.Definitions;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Principal;
@@ -129,6 +130,15 @@ public final class ClientQuotas implements Registration {
                                 done
                                         ? CompletableFuture.completedFuture(null)
                                         : alter(entity, set, removed));
+    }
+
+    /** Removes the quotas of all entities of a tenant. Blocks. */
+    public void removeAll(TenantId tenant) {
+        for (QuotaEntity entity : quotas.keySet()) {
+            if (entity.tenant().equals(tenant)) {
+                alter(entity, Map.of(), Set.of(QuotaKind.values())).toCompletableFuture().join();
+            }
+        }
     }
 
     /**

@@ -3,6 +3,8 @@
 
 package io.mortise.protocol.kafka.session;
 
+import io.mortise.spi.protocol.StatelessProtocolContext;
+
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -16,8 +18,8 @@ import java.util.List;
  * accepted.
  */
 public final class ApiTable {
-    /** An API and its handler. */
-    public record Entry(Api api, RequestHandler<ApiMessage> handler) {}
+    /** An API and its handler, which may only forward its requests to the active node. */
+    public record Entry(Api api, RequestHandler<ApiMessage> handler, boolean forwarded) {}
 
     private final @Nullable Entry[] byKey = new @Nullable Entry[128];
     private final List<Entry> entries = new ArrayList<>();
@@ -25,9 +27,26 @@ public final class ApiTable {
     /** Registers the handler of an API. */
     @SuppressWarnings("unchecked") // the API key determines the message class
     public <Q extends ApiMessage> ApiTable add(Api api, RequestHandler<Q> handler) {
-        Entry entry = new Entry(api, (RequestHandler<ApiMessage>) handler);
-        byKey[api.key()] = entry;
+        return add(new Entry(api, (RequestHandler<ApiMessage>) handler, false));
+    }
+
+    private ApiTable add(Entry entry) {
+        byKey[entry.api.key()] = entry;
         entries.add(entry);
+        return this;
+    }
+
+    /** Makes a broker node forward all APIs that have no handler yet. */
+    public ApiTable forwardOthers(StatelessProtocolContext context) {
+        for (Api api : Api.values()) {
+            if (find(api.key()) == null) {
+                add(
+                        new Entry(
+                                api,
+                                request -> request.connection().forward(context, request),
+                                true));
+            }
+        }
         return this;
     }
 

@@ -9,6 +9,7 @@ import io.mortise.protocol.kafka.codec.MalformedRequestException;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
@@ -71,6 +72,7 @@ public final class Identity {
     private @Nullable Future<?> expiry;
     private @Nullable SaslExchange exchange;
     private boolean rawToken;
+    private boolean challenged;
     private boolean expired;
 
     /** Creates the unauthenticated identity of a new connection. */
@@ -174,6 +176,15 @@ public final class Identity {
             throw new MalformedRequestException(request + " in the middle of authentication");
         }
         connection.stall();
+        CertificateLogin login = connection.connection().certificateLogin();
+        if (login != null) {
+            security.identify(
+                    login,
+                    new Credentials(null, null, "", "kafka", remote),
+                    connection.loop(),
+                    (admission, refusal) -> withoutSasl(connection, admission, refusal));
+            return;
+        }
         X509Certificate certificate = connection.connection().certificate();
         String user = certificate == null ? null : logins.user(certificate);
         if (user == null) {
@@ -195,6 +206,11 @@ public final class Identity {
                         withoutSasl(connection, admission, null);
                     }
                 });
+    }
+
+    /** Accepts the principal of a client that a broker node has authenticated. */
+    public void acceptForwarded(KafkaConnection connection, Principal forwarded) {
+        admitted(connection, new Admission(forwarded, Admission.UNLIMITED));
     }
 
     private void asAnonymous(KafkaConnection connection) {
@@ -259,6 +275,10 @@ public final class Identity {
 
         @Override
         public void challenge(byte[] challenge) {
+            if (!challenged) { // A slow client may take seconds for SCRAM's iterations.
+                challenged = true;
+                connection.connection().extendFirstFrameTimeout();
+            }
             outcome.completed(challenge, null);
             connection.loop().execute(connection::resume); // after the current request
         }
@@ -269,6 +289,11 @@ public final class Identity {
                 return;
             }
             Refusal refusal = admitted(connection, logins.limited(admission));
+            if (refusal != null && refusal.reason() == Reason.QUOTA_EXCEEDED) {
+                // Clients retry after a disconnect, but give up after a failed authentication.
+                connection.fail(refusal.message());
+                return;
+            }
             if (refusal != null) {
                 refused(refusal);
                 return;
@@ -299,6 +324,10 @@ public final class Identity {
                     "the connection is authenticated as '"
                             + principal.name()
                             + "' and cannot re-authenticate as another user");
+        }
+        Refusal overQuota = connection.tenantThrottle().enter(accepted.tenant());
+        if (overQuota != null) {
+            return overQuota;
         }
         principal = accepted;
         expired = false;

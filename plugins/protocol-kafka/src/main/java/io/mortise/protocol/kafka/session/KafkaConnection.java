@@ -10,8 +10,11 @@ import io.mortise.protocol.kafka.codec.RequestHeader;
 import io.mortise.protocol.kafka.codec.ResponseFrame;
 import io.mortise.protocol.kafka.quota.ClientQuotas;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.ClientQuota;
+import io.mortise.spi.broker.Quotas;
 import io.mortise.spi.protocol.ConnectedClient;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Principal;
@@ -23,6 +26,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -66,11 +70,13 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private final ApiTable apis;
     private final Identity identity;
     private final Traffic traffic;
+    private final TenantThrottle tenantThrottle;
     private final Throttle throttle;
     private final MemoryBudget memory;
     private final FrameReservation frameMemory;
     private final ClientInfo notes = new ClientInfo();
     private final EmptyRanges emptyRanges = new EmptyRanges();
+    private final ColdFetches coldFetches = new ColdFetches();
     private final Deque<ByteBuf> backlog = new ArrayDeque<>();
     private final Deque<Request<?>> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
@@ -80,6 +86,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private boolean closed;
     private boolean explained;
     private boolean draining;
+    private boolean inputEnded;
+    private @Nullable Forwarder forwarder;
     private @Nullable RequestHeader lastHeader;
 
     /** Creates the handler for an accepted connection. */
@@ -89,6 +97,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             Identity identity,
             Traffic traffic,
             ClientQuotas quotas,
+            Quotas tenantQuotas,
             Clock clock,
             MemoryBudget memory) {
         this.connection = connection;
@@ -97,12 +106,22 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         this.traffic = traffic;
         this.memory = memory;
         this.frameMemory = new FrameReservation(memory, connection.channel().eventLoop(), this);
-        this.throttle = new Throttle(quotas, clock, this);
+        this.tenantThrottle = new TenantThrottle(tenantQuotas, this);
+        this.throttle = new Throttle(quotas, tenantThrottle, clock, this);
     }
 
     /** Returns the client's authentication state. */
     public Identity identity() {
         return identity;
+    }
+
+    /** Returns the quotas of the client's tenant. */
+    public ClientQuota quota() {
+        return tenantThrottle.quota();
+    }
+
+    TenantThrottle tenantThrottle() {
+        return tenantThrottle;
     }
 
     /** Returns the plugin's traffic counters. */
@@ -120,6 +139,10 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         return emptyRanges;
     }
 
+    public ColdFetches coldFetches() {
+        return coldFetches;
+    }
+
     @Override
     public Activity activity() {
         return notes.activity(waiting.size());
@@ -129,6 +152,12 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     @Override
     public void disconnect(String reason) {
         fail(reason);
+    }
+
+    @Override
+    public void disconnectForStop(String reason) {
+        closing(reason);
+        drain();
     }
 
     /** Returns the kernel's view of the connection. */
@@ -224,6 +253,27 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         stalls--;
         startBacklog();
         readOrPause();
+        endIfInputIsDone();
+    }
+
+    /**
+     * A producer with acks=0 may close its connection while its requests wait for the active node.
+     * Any other client has given up, and must not cost that node a handshake.
+     */
+    private void endIfInputIsDone() {
+        if (inputEnded
+                && backlog.isEmpty()
+                && (stalls == 0 || (forwarder != null && forwarder.connectsForResponse()))) {
+            fail("the client closed the connection");
+        }
+    }
+
+    void forward(StatelessProtocolContext context, Request<?> request) {
+        if (forwarder == null) {
+            forwarder = new Forwarder(this, context, request);
+        } else {
+            forwarder.forward(request);
+        }
     }
 
     /**
@@ -319,7 +369,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             request = read(entry, frame.retain());
             waiting.add(request);
             waitingBytes += request.frameBytes();
-            if (entry.api() != Api.PRODUCE) {
+            if (entry.api() != Api.PRODUCE && !entry.forwarded()) {
                 request.releaseFrame(); // only record bytes reference the frame
             }
             if (waiting.size() > 1 && DEFERRED_APIS.contains(entry.api())) {
@@ -406,6 +456,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     }
 
     private Request<ApiMessage> read(ApiTable.Entry entry, ByteBuf frame) {
+        int start = frame.readerIndex();
         Api api = entry.api();
         short version = RequestHeader.peekApiVersion(frame);
         try {
@@ -419,7 +470,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             }
             ApiMessage message = api.newRequest();
             message.read(new ByteBufReadable(frame), version);
-            return new Request<>(this, api, header, message, frame);
+            return new Request<>(this, api, header, message, frame.readerIndex(start));
         } catch (RuntimeException e) {
             frame.release();
             throw new MalformedRequestException(
@@ -494,6 +545,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         if (event instanceof IdleStateEvent && stalls == 0 && !frameMemory.isWaiting() && idle()) {
             closing("the connection was idle for longer than connections.max.idle.ms");
             ctx.close();
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            endIfInputIsDone();
         } else {
             ctx.fireUserEventTriggered(event);
         }
@@ -505,6 +559,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
         closed = true;
         identity.forgetExpiry();
         throttle.close();
+        tenantThrottle.close();
+        coldFetches.close();
         waiting.forEach(Request::cancel);
         waiting.clear();
         backlog.forEach(ByteBuf::release);

@@ -3,6 +3,8 @@
 
 package io.mortise.protocol.kafka.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.protocol.kafka.codec.RequestHeader;
 import io.mortise.protocol.kafka.codec.ResponseFrame;
 import io.mortise.spi.broker.Tracing;
@@ -13,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -130,6 +135,18 @@ public final class Request<Q extends ApiMessage> {
         answer(null);
     }
 
+    /** Sends a response that the active node has encoded, with its length. Takes the buffer. */
+    void respondEncoded(ByteBuf encoded) {
+        answer(ResponseFrame.of(encoded));
+    }
+
+    /** Returns the whole request without its length. The caller must release it. */
+    ByteBuf takeFrame() {
+        ByteBuf taken = requireNonNull(frame);
+        frame = null;
+        return taken;
+    }
+
     /** Releases the frame, which invalidates the message's views of it. Call on the event loop. */
     public void releaseFrame() {
         ByteBuf held = frame;
@@ -144,6 +161,28 @@ public final class Request<Q extends ApiMessage> {
      */
     public void onCancel(@Nullable Runnable action) {
         cancellation = action;
+    }
+
+    /**
+     * Runs the rest of the handling on the event loop, when a stage has completed in any way or the
+     * time has passed. Does nothing if the connection has closed by then. Call on the event loop.
+     */
+    public void continueAfter(CompletionStage<?> stage, long timeoutMillis, Runnable rest) {
+        var due = new CompletableFuture<Void>();
+        Future<?> timer =
+                connection
+                        .loop()
+                        .schedule(() -> due.complete(null), timeoutMillis, TimeUnit.MILLISECONDS);
+        stage.whenComplete((_, _) -> due.complete(null));
+        due.thenRun(
+                () ->
+                        connection.execute(
+                                () -> {
+                                    timer.cancel(false);
+                                    if (!connection.closed()) {
+                                        rest.run();
+                                    }
+                                }));
     }
 
     /** Applies the client's quotas to the response. */

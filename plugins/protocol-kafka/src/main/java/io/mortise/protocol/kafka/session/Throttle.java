@@ -25,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Enforces the quotas of one connection (KIP-219). A request that exceeds a quota is served, its
  * response carries the throttle time, and no further request starts until that time has passed.
- * Without a quota, a request costs one volatile read. Confined to the event loop.
+ * Kafka's own quotas and those of the tenant apply together, so the longer time counts. Without a
+ * quota, a request costs one volatile read for each of the two. Confined to the event loop.
  */
 final class Throttle {
     /**
@@ -41,6 +42,7 @@ final class Throttle {
     private static final long MAX_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final ClientQuotas quotas;
+    private final TenantThrottle tenant;
     private final Clock clock;
     private final KafkaConnection connection;
 
@@ -57,15 +59,18 @@ final class Throttle {
     private @Nullable Future<?> unmuting;
     private @Nullable Registration watching;
 
-    Throttle(ClientQuotas quotas, Clock clock, KafkaConnection connection) {
+    Throttle(ClientQuotas quotas, TenantThrottle tenant, Clock clock, KafkaConnection connection) {
         this.quotas = quotas;
+        this.tenant = tenant;
         this.clock = clock;
         this.connection = connection;
     }
 
     /** Passes a request to its handler and charges it to the client's quotas. */
     void handle(ApiTable.Entry entry, Request<ApiMessage> request) {
-        if (entry.api().precedesLogin() || !applies(request.header().clientId())) {
+        if (entry.api().precedesLogin()
+                || entry.forwarded()
+                || !applies(request.header().clientId())) {
             entry.handler().handle(request);
             return;
         }
@@ -74,8 +79,15 @@ final class Throttle {
         working = true;
         if (entry.api() == Api.PRODUCE) {
             use(produced, request.frameBytes(), MAX_PAUSE_NANOS);
-        } else if (fetched != null) {
-            shorten(request.message(), (int) fetched.quota());
+            tenant.produced(request.frameBytes());
+        } else {
+            if (fetched != null) {
+                shorten(request.message(), (int) fetched.quota());
+            }
+            int maxBytes = tenant.maxFetchBytes();
+            if (maxBytes > 0) {
+                shorten(request.message(), maxBytes);
+            }
         }
         entry.handler().handle(request);
         countWork();
@@ -89,7 +101,7 @@ final class Throttle {
             clientId = id;
             lookUp();
         }
-        return produced != null || fetched != null || time != null;
+        return produced != null || fetched != null || time != null || tenant.quota().isLimited();
     }
 
     private void lookUp() {
@@ -115,16 +127,18 @@ final class Throttle {
 
     /** Charges a response to the quotas and sets its throttle time, before it is encoded. */
     void answering(ApiMessage response, short apiVersion) {
-        if (fetched != null
+        if ((fetched != null || tenant.maxFetchBytes() > 0)
                 && (response instanceof FetchResponseData
                         || response instanceof ShareFetchResponseData)) {
-            use(
-                    fetched,
-                    response.size(new ObjectSerializationCache(), apiVersion),
-                    MAX_PAUSE_NANOS);
+            int bytes = response.size(new ObjectSerializationCache(), apiVersion);
+            use(fetched, bytes, MAX_PAUSE_NANOS);
+            tenant.fetched(bytes);
         }
         countWork();
-        long left = unmuting == null ? 0 : mutedUntilNanos - clock.nanoTime();
+        long left =
+                Math.max(
+                        unmuting == null ? 0 : mutedUntilNanos - clock.nanoTime(),
+                        Math.min(tenant.remainingNanos(), MAX_PAUSE_NANOS));
         if (left > 0) {
             ThrottleTimes.set(response, apiVersion, (int) Math.ceilDiv(left, 1_000_000));
         }

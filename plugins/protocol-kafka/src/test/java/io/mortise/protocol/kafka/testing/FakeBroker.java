@@ -32,6 +32,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Node;
+import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -61,6 +62,7 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
     private final TestMetrics metrics = new TestMetrics();
     private final Protocol protocol;
     private int port;
+    private volatile @Nullable Endpoint lastRelay;
 
     /** Starts the plugin; settings are names and values. */
     public FakeBroker(String... overrides) throws Exception {
@@ -85,6 +87,11 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
     /** The plugin. */
     public Protocol protocol() {
         return protocol;
+    }
+
+    /** Acts as a node whose listener has closed, while another node still relays clients to it. */
+    public void serveOnlyThrough(Endpoint relay) {
+        lastRelay = relay;
     }
 
     /** Lets time go by at once, for whoever asks {@link #clock}. */
@@ -129,7 +136,9 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
 
     @Override
     public Node self() {
-        return new Node(7, List.of(new Endpoint("kafka", "127.0.0.1", port)));
+        return new Node(
+                7,
+                lastRelay == null ? List.of(new Endpoint("kafka", "127.0.0.1", port)) : List.of());
     }
 
     @Override
@@ -197,6 +206,11 @@ public final class FakeBroker implements Broker, ProtocolContext, AutoCloseable 
         @Override
         public String listener() {
             return "kafka";
+        }
+
+        @Override
+        public @Nullable Endpoint relayEndpoint() {
+            return lastRelay;
         }
 
         @Override

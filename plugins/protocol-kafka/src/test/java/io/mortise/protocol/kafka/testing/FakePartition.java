@@ -35,6 +35,7 @@ public final class FakePartition implements Partition {
     private final LogId id;
     private final List<ByteBuffer> batches = new ArrayList<>();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
+    private volatile Runnable beforeAbortedTransactions = () -> {};
     private final List<Runnable> waiting = new ArrayList<>();
     private long start;
     private long end;
@@ -273,6 +274,17 @@ public final class FakePartition implements Partition {
         start = offset;
         batches.removeIf(batch -> BatchHeader.lastOffset(batch, 0) < offset);
         executor.execute(() -> callback.completed(null));
+    }
+
+    /** Sets an action that runs when a reader asks for aborted transactions. */
+    public void beforeAbortedTransactions(Runnable action) {
+        beforeAbortedTransactions = action;
+    }
+
+    @Override
+    public List<AbortedTransaction> abortedTransactions(long from, long to) {
+        beforeAbortedTransactions.run();
+        return List.of();
     }
 
     @Override

@@ -12,12 +12,17 @@ import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.protocol.mqtt.session.EnhancedAuthentication;
 import io.mortise.protocol.mqtt.session.MqttSettings;
+import io.mortise.protocol.mqtt.session.QuotaPacing;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Security;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -75,13 +81,21 @@ final class ConnectHandler {
         InetSocketAddress remote = connection.connection().remote();
         Credentials credentials =
                 new Credentials(packet.userName(), packet.password(), clientId, "mqtt", remote);
+        Security.AuthenticationCallback callback =
+                (admission, refusal) ->
+                        authenticated(connection, packet, receiver, admission, refusal);
+        // The certificate wins over a user name, as with mosquitto's use_identity_as_username.
+        CertificateLogin login = connection.connection().certificateLogin();
+        if (login != null) {
+            broker.security().identify(login, credentials, connection.loop().executor(), callback);
+            return;
+        }
         broker.security()
                 .authenticate(
                         credentials,
                         () -> !connection.connection().channel().isActive(),
                         connection.loop().executor(),
-                        (admission, refusal) ->
-                                authenticated(connection, packet, receiver, admission, refusal));
+                        callback);
     }
 
     private void authenticated(
@@ -114,6 +128,33 @@ final class ConnectHandler {
         if (!packet.clientId().isEmpty()
                 && !connection.loop().supervision().admitConnect(connection.identity())) {
             connection.closeAsBanned();
+            return;
+        }
+        ClientQuota quota;
+        try {
+            quota = broker.quotas().connect(admission.principal().tenant());
+        } catch (RefusedException e) {
+            refuse(connection, e.refusal());
+            return;
+        }
+        connection.counted(quota);
+        long delayNanos = QuotaPacing.connectDelayNanos(quota);
+        Runnable open =
+                () -> openSession(connection, packet, receiver, admission, authenticationData);
+        if (delayNanos == 0) {
+            open.run();
+        } else {
+            var _ = connection.loop().executor().schedule(open, delayNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void openSession(
+            ClientConnection connection,
+            Connect packet,
+            MqttChannelHandler receiver,
+            Admission admission,
+            byte @Nullable [] authenticationData) {
+        if (connection.state() == ClientConnection.State.CLOSED) {
             return;
         }
         Will will = packet.will();

@@ -12,6 +12,7 @@ import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.Counters;
 import io.mortise.protocol.mqtt.session.OutboundAliases;
 import io.mortise.protocol.mqtt.session.PacketTracer;
+import io.mortise.protocol.mqtt.session.QuotaPacing;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Session.DeliveryStage;
 import io.mortise.spi.broker.Tracing;
@@ -37,6 +38,10 @@ final class DeliveryHandler {
     boolean deliver(ClientConnection connection, Delivery delivery) {
         Outbox outbox = connection.outbox();
         if (!connection.isConnected() || !outbox.isWritable()) {
+            return false;
+        }
+        QuotaPacing pacing = connection.quota().isLimited() ? connection.pacing() : null;
+        if (pacing != null && pacing.holdsDeliveries()) {
             return false;
         }
         ByteBuf payload = delivery.payload();
@@ -66,6 +71,9 @@ final class DeliveryHandler {
             } else {
                 outbox.append(payload.retainedSlice());
             }
+        }
+        if (pacing != null) {
+            pacing.delivered(length);
         }
         connection.loop().countDelivery(payloadLength);
         PacketTracer.delivered(connection, delivery);

@@ -12,6 +12,8 @@ import io.mortise.spi.broker.Session;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelOption;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,11 @@ final class LargeDeliveries {
     static final int SMALL_BYTES = 1 << 20;
 
     /** A payload is written in slices of this size, so that the client's progress is visible. */
-    private static final int SLICE_BYTES = 128 * 1024;
+    private static final int SLICE_BYTES = 32 * 1024;
+
+    /** The name of TCP_NOTSENT_LOWAT, which only the native transport has. */
+    private static final String UNSENT_LIMIT =
+            "io.netty.channel.epoll.EpollChannelOption#TCP_NOTSENT_LOWAT";
 
     private static final long RETRY_MILLIS = 20;
     private static final long STALL_SECONDS = 10;
@@ -64,6 +70,7 @@ final class LargeDeliveries {
 
     /** Appends an admitted payload, which is borrowed, and counts it until it is sent. */
     void append(ClientConnection connection, ByteBuf payload) {
+        limitUnsentBytes(connection.connection().channel().config());
         for (int at = payload.readerIndex(); at < payload.writerIndex(); at += SLICE_BYTES) {
             connection
                     .outbox()
@@ -75,6 +82,17 @@ final class LargeDeliveries {
                 new Transfer(connection, memory.chargeResponse(payload.readableBytes()));
         transfer.checkLater();
         connection.outbox().whenSent(transfer::end);
+    }
+
+    /**
+     * Keeps the unsent bytes out of the socket. Linux would take several megabytes, and ask for
+     * more only when a third of them is gone, so that a steady reader would seem to have stopped.
+     * The bytes in flight are not limited.
+     */
+    private static void limitUnsentBytes(ChannelConfig socket) {
+        if (ChannelOption.exists(UNSENT_LIMIT)) {
+            socket.setOption(ChannelOption.<Long>valueOf(UNSENT_LIMIT), 2L * SLICE_BYTES);
+        }
     }
 
     /** Forgets a connection that has closed. */

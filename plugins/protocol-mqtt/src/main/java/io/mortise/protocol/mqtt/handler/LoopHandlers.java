@@ -20,7 +20,7 @@ public final class LoopHandlers implements ServedLoops.Member {
     final PublishHandler publish;
     final LargeDeliveries large;
     final DeliveryHandler delivery;
-    final SubscribeHandler subscribe = new SubscribeHandler();
+    final SubscribeHandler subscribe;
     final UnsubscribeHandler unsubscribe = new UnsubscribeHandler();
     final DisconnectHandler disconnect;
 
@@ -28,6 +28,7 @@ public final class LoopHandlers implements ServedLoops.Member {
             ConnectionLoop loop, MqttSettings settings, Broker broker, RandomGenerator random) {
         this.loop = loop;
         this.settings = settings;
+        this.subscribe = new SubscribeHandler(settings);
         this.memory = broker.memory();
         this.auth = new AuthHandler(broker.security(), random);
         this.connect = new ConnectHandler(broker, settings, random, auth);

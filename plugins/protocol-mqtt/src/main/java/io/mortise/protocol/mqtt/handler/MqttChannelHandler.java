@@ -21,6 +21,7 @@ import io.mortise.protocol.mqtt.codec.SubAck;
 import io.mortise.protocol.mqtt.codec.Subscribe;
 import io.mortise.protocol.mqtt.codec.UnsubAck;
 import io.mortise.protocol.mqtt.codec.Unsubscribe;
+import io.mortise.protocol.mqtt.mapping.DeliveryEncoder;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.ClientConnection.State;
@@ -38,11 +39,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The only handler in a client's channel pipeline. Splits the input into frames, dispatches packets
@@ -319,6 +322,11 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         connection.disconnect(ReasonCode.ADMINISTRATIVE_ACTION, reason);
     }
 
+    @Override
+    public void disconnectForStop(String reason) {
+        connection.disconnect(ReasonCode.SERVER_SHUTTING_DOWN, reason);
+    }
+
     // Session callbacks
 
     /** Resumes reading after the CONNACK, starting with the packets buffered after the CONNECT. */
@@ -327,6 +335,12 @@ public final class MqttChannelHandler extends ChannelInboundHandlerAdapter
         Channel channel = connection.connection().channel();
         frames.read(Unpooled.EMPTY_BUFFER, channel.alloc(), this);
         checkPressure();
+    }
+
+    @Override
+    public @Nullable Predicate<Delivery> sizeLimit() {
+        int maxBytes = connection.maxPacketBytes();
+        return maxBytes == Integer.MAX_VALUE ? null : DeliveryEncoder.sizeLimit(maxBytes);
     }
 
     @Override

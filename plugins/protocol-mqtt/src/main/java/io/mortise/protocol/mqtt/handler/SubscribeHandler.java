@@ -11,6 +11,7 @@ import io.mortise.protocol.mqtt.mapping.ReasonMapping;
 import io.mortise.protocol.mqtt.mapping.SubscriptionMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.ConnectionEvents;
+import io.mortise.protocol.mqtt.session.MqttSettings;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Subscription;
 
@@ -21,6 +22,11 @@ import java.util.List;
 
 /** Handles SUBSCRIBE (MQTT 5.0, 3.8). */
 final class SubscribeHandler {
+    private final MqttSettings settings;
+
+    SubscribeHandler(MqttSettings settings) {
+        this.settings = settings;
+    }
 
     void onSubscribe(ClientConnection connection, Subscribe packet) {
         int identifier = (int) packet.properties().number(Property.SUBSCRIPTION_IDENTIFIER, 0);
@@ -33,7 +39,12 @@ final class SubscribeHandler {
                 return;
             }
             if (SubscriptionMapping.fault(wish.filter()) == null) {
-                asked.add(SubscriptionMapping.of(wish, identifier, connection.isBridge()));
+                asked.add(
+                        SubscriptionMapping.of(
+                                wish,
+                                grantedQos(connection, wish),
+                                identifier,
+                                connection.isBridge()));
             }
         }
         if (asked.isEmpty()) {
@@ -47,7 +58,7 @@ final class SubscribeHandler {
      * Sends the SUBACK, merging the broker's results with the filters rejected here, in the order
      * of the request [MQTT-3.8.4-6].
      */
-    private static void answer(
+    private void answer(
             ClientConnection connection, Subscribe packet, List<@Nullable Refusal> refusals) {
         if (!connection.isConnected()) {
             return;
@@ -56,7 +67,10 @@ final class SubscribeHandler {
         int asked = 0;
         for (io.mortise.protocol.mqtt.codec.Subscription wish : packet.filters()) {
             ReasonCode fault = SubscriptionMapping.fault(wish.filter());
-            reasons.add(fault != null ? fault : reason(wish.qos(), refusals.get(asked++)));
+            reasons.add(
+                    fault != null
+                            ? fault
+                            : reason(grantedQos(connection, wish), refusals.get(asked++)));
         }
         ConnectionEvents.subscribed(connection, packet.filters(), reasons);
         connection.send(new SubAck(packet.packetId(), Properties.EMPTY, reasons));
@@ -64,5 +78,18 @@ final class SubscribeHandler {
 
     private static ReasonCode reason(int qos, @Nullable Refusal refusal) {
         return refusal == null ? ReasonCode.granted(qos) : ReasonMapping.subscribe(refusal);
+    }
+
+    /**
+     * A QoS 2 message of a group must not go to another member [MQTT-4.8.2-5], so it would be lost
+     * with a session that is not persistent.
+     */
+    private int grantedQos(
+            ClientConnection connection, io.mortise.protocol.mqtt.codec.Subscription wish) {
+        boolean limited =
+                SubscriptionMapping.isShared(wish)
+                        && connection.sessionExpirySeconds() == 0
+                        && !settings.sharedQos2ForCleanSessions();
+        return limited ? Math.min(wish.qos(), 1) : wish.qos();
     }
 }

@@ -7,12 +7,11 @@ import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.UnsubAck;
 import io.mortise.protocol.mqtt.codec.Unsubscribe;
 import io.mortise.protocol.mqtt.mapping.ReasonMapping;
-import io.mortise.protocol.mqtt.mapping.RequestedFilter;
 import io.mortise.protocol.mqtt.mapping.SubscriptionMapping;
 import io.mortise.protocol.mqtt.session.ClientConnection;
 import io.mortise.protocol.mqtt.session.ConnectionEvents;
 import io.mortise.spi.Refusal;
-import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Unsubscription;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +22,11 @@ import java.util.List;
 final class UnsubscribeHandler {
 
     void onUnsubscribe(ClientConnection connection, Unsubscribe packet) {
-        List<AddressFilter> asked = new ArrayList<>(packet.filters().size());
+        List<Unsubscription> asked = new ArrayList<>(packet.filters().size());
         for (String filter : packet.filters()) {
-            RequestedFilter requested = RequestedFilter.parse(filter);
+            Unsubscription requested = SubscriptionMapping.unsubscription(filter);
             if (requested != null) {
-                asked.add(requested.filter());
+                asked.add(requested);
             }
         }
         if (asked.isEmpty()) {
@@ -36,7 +35,7 @@ final class UnsubscribeHandler {
         }
         connection
                 .session()
-                .unsubscribe(
+                .withdraw(
                         asked, (existed, refusal) -> answer(connection, packet, existed, refusal));
     }
 
@@ -55,7 +54,7 @@ final class UnsubscribeHandler {
         List<ReasonCode> reasons = new ArrayList<>(packet.filters().size());
         int asked = 0;
         for (String filter : packet.filters()) {
-            if (SubscriptionMapping.fault(filter) != null) {
+            if (SubscriptionMapping.unsubscription(filter) == null) {
                 reasons.add(ReasonCode.NO_SUBSCRIPTION_EXISTED); // The filter is invalid.
             } else if (refusal != null) {
                 reasons.add(ReasonMapping.unsubscribe(refusal));

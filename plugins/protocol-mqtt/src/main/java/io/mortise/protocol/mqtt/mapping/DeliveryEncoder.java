@@ -10,6 +10,8 @@ import io.mortise.spi.broker.Delivery;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
+import java.util.function.Predicate;
+
 /**
  * Encodes deliveries as PUBLISH packets. Call {@link #measure}, then {@link #writeHead}, then
  * append the payload. The properties that all receivers of a record share are encoded once per
@@ -33,6 +35,12 @@ public final class DeliveryEncoder {
 
     public DeliveryEncoder(OutboundProperties properties) {
         this.properties = properties;
+    }
+
+    /** Returns a test of whether a delivery fits a Maximum Packet Size without a Topic Alias. */
+    public static Predicate<Delivery> sizeLimit(int maxPacketBytes) {
+        var encoder = new DeliveryEncoder(new OutboundProperties(() -> {}));
+        return delivery -> encoder.measure(delivery, ProtocolVersion.V5) <= maxPacketBytes;
     }
 
     /** Returns the size of the whole packet in bytes, including the payload. */

@@ -24,10 +24,14 @@ import java.util.List;
 public final class OutboundProperties {
     private static final int MAX_BYTES = 0xFFFF;
 
-    private final Counter skippedHeaders;
+    private final Runnable onSkippedHeader;
 
     public OutboundProperties(Counter skippedHeaders) {
-        this.skippedHeaders = skippedHeaders;
+        this(() -> skippedHeaders.add(1));
+    }
+
+    OutboundProperties(Runnable onSkippedHeader) {
+        this.onSkippedHeader = onSkippedHeader;
     }
 
     static boolean hasNone(StoredMessage message) {
@@ -95,7 +99,7 @@ public final class OutboundProperties {
         if (isText(name) && isText(header.value())) {
             PropertyEncoder.user(out, name, header.value());
         } else {
-            skippedHeaders.add(1);
+            onSkippedHeader.run();
         }
     }
 

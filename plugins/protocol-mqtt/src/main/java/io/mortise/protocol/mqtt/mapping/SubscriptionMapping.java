@@ -5,7 +5,9 @@ package io.mortise.protocol.mqtt.mapping;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.protocol.mqtt.codec.Subscription;
 import io.mortise.protocol.mqtt.codec.TopicSyntax;
+import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Subscription.RetainHandling;
+import io.mortise.spi.broker.Unsubscription;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,16 +38,30 @@ public final class SubscriptionMapping {
      *     Published but relies on both
      */
     public static io.mortise.spi.broker.Subscription of(
-            Subscription wish, int identifier, boolean bridge) {
+            Subscription wish, int grantedQos, int identifier, boolean bridge) {
         RequestedFilter requested = Objects.requireNonNull(RequestedFilter.parse(wish.filter()));
         return new io.mortise.spi.broker.Subscription(
                 requested.filter(),
-                wish.qos(),
+                grantedQos,
                 wish.isNoLocal() || (bridge && !isShared(wish)),
                 wish.isRetainAsPublished() || bridge,
                 RETAIN_HANDLING[wish.retainHandling()],
                 identifier,
                 requested.exclusive(),
                 requested.replay());
+    }
+
+    /** Converts the filter of an UNSUBSCRIBE. Returns null if no subscription can have it. */
+    public static @Nullable Unsubscription unsubscription(String text) {
+        RequestedFilter requested = RequestedFilter.parse(text);
+        AddressFilter asWritten =
+                AddressFilter.fault(text) == null ? new AddressFilter(text) : null;
+        if (requested == null) {
+            return asWritten == null ? null : new Unsubscription(asWritten);
+        }
+        return new Unsubscription(
+                requested.filter(),
+                asWritten == null ? requested.filter() : asWritten,
+                requested.replay() != null);
     }
 }

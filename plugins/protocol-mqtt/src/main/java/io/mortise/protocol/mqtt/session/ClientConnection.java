@@ -16,6 +16,7 @@ import io.mortise.protocol.mqtt.codec.Property;
 import io.mortise.protocol.mqtt.codec.ProtocolVersion;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.spi.broker.Address;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.broker.Session;
 import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.protocol.ClientSupervision;
@@ -41,6 +42,9 @@ public final class ClientConnection extends OpenConnection {
     /** Pause reason: a large packet is waiting for memory. */
     public static final int MEMORY = 8;
 
+    /** Pause reason: the tenant is over its publish rate. */
+    static final int QUOTA = 16;
+
     private static final int CLOSE_TICKS = 5 * ConnectionLoop.TICKS_PER_SECOND;
     private static final String BANNED = "the client is banned";
 
@@ -51,6 +55,8 @@ public final class ClientConnection extends OpenConnection {
     private String clientId = "";
     private @Nullable Principal principal;
     private @Nullable Session session;
+    private ClientQuota quota = ClientQuota.NONE;
+    private @Nullable QuotaPacing pacing;
     private long sessionExpirySeconds;
     private int maxPacketBytes = Integer.MAX_VALUE;
     private boolean problemInformation = true;
@@ -217,6 +223,26 @@ public final class ClientConnection extends OpenConnection {
     public void authenticated(Admission admission) {
         principal = admission.principal();
         admit(admission, () -> deny("the credential has expired"));
+    }
+
+    /** Stores the quota that counts this connection until it ends. */
+    public void counted(ClientQuota counted) {
+        quota = counted;
+        if (state == State.CLOSED) {
+            counted.close();
+        }
+    }
+
+    public ClientQuota quota() {
+        return quota;
+    }
+
+    /** Returns the state of the tenant's rates for this connection. It is created on first use. */
+    public QuotaPacing pacing() {
+        if (pacing == null) {
+            pacing = new QuotaPacing(this, quota);
+        }
+        return pacing;
     }
 
     @Override
@@ -413,6 +439,9 @@ public final class ClientConnection extends OpenConnection {
                 Session.End.ABNORMAL,
                 ConnectionEvents.CONNECTION_LOST,
                 "the socket was closed without DISCONNECT");
+        if (pacing != null) {
+            pacing.cancel();
+        }
         forgetExpiry();
         outbox().release();
         loop.remove(this);
@@ -447,6 +476,7 @@ public final class ClientConnection extends OpenConnection {
         }
         closing(why);
         state = State.CLOSED;
+        quota.close();
         Session held = session;
         session = null;
         if (held != null) {

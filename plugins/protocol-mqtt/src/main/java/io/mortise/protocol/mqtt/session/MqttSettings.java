@@ -21,6 +21,8 @@ import io.mortise.spi.plugin.PluginConfig;
  * @param maxOutboundTopicAliases the maximum number of aliases in deliveries to one client
  * @param responseInformation the template of the Response Information; empty if none is given
  * @param shareStrategies select the member of a shared subscription that receives a message
+ * @param sharedQos2ForCleanSessions whether a shared subscription is granted QoS 2 although its
+ *     session ends with the connection
  */
 public record MqttSettings(
         int maxPacketBytes,
@@ -33,7 +35,8 @@ public record MqttSettings(
         int maxInboundTopicAliases,
         int maxOutboundTopicAliases,
         String responseInformation,
-        ShareStrategies shareStrategies) {
+        ShareStrategies shareStrategies,
+        boolean sharedQos2ForCleanSessions) {
 
     // The descriptor has no defaults for these, because one depends on whether the other is set.
     private static final int DEFAULT_MAX_PACKET_BYTES = 16 << 20;
@@ -55,7 +58,8 @@ public record MqttSettings(
                 (int) ranged(config, "maxInboundTopicAliases", 0, 65_535),
                 (int) ranged(config, "maxOutboundTopicAliases", 0, 65_535),
                 topicOrEmpty(config, "responseInformation"),
-                StrategySettings.from(config));
+                StrategySettings.from(config),
+                config.flag("sharedQos2ForCleanSessions"));
     }
 
     private static int packetBytes(PluginConfig config, String key, int unset) {

@@ -162,7 +162,18 @@ class ConnectTest {
     void limitsOfTheServerAreTold() {
         MqttSettings settings =
                 new MqttSettings(
-                        1_000, 1_000, 65_535, 10, 600, 30, 10, 0, 0, "", ShareStrategies.DEFAULT);
+                        1_000,
+                        1_000,
+                        65_535,
+                        10,
+                        600,
+                        30,
+                        10,
+                        0,
+                        0,
+                        "",
+                        ShareStrategies.DEFAULT,
+                        false);
         try (TestClient client = new TestClient(V5, settings)) {
             Properties wish =
                     Properties.builder().number(Property.SESSION_EXPIRY_INTERVAL, 601).build();

@@ -59,7 +59,7 @@ class ConversationTest {
             assertThat(answer.packetId()).isEqualTo(9);
             assertThat(answer.reasons())
                     .containsExactly(
-                            ReasonCode.GRANTED_QOS_2, ReasonCode.GRANTED_QOS_2, ReasonCode.SUCCESS);
+                            ReasonCode.GRANTED_QOS_2, ReasonCode.GRANTED_QOS_1, ReasonCode.SUCCESS);
 
             assertThat(client.session().subscriptions).hasSize(3);
             io.mortise.spi.broker.Subscription first = client.session().subscriptions.getFirst();
@@ -270,7 +270,7 @@ class ConversationTest {
         byte[] bytes = ByteBufUtil.getBytes(all);
         MqttSettings settings =
                 new MqttSettings(
-                        65_536, 65_536, 50, 10, 0, 0, 10, 0, 0, "", ShareStrategies.DEFAULT);
+                        65_536, 65_536, 50, 10, 0, 0, 10, 0, 0, "", ShareStrategies.DEFAULT, false);
         try (TestClient client = new TestClient(V5, settings)) {
             for (int at = 0; at < bytes.length; at += size) {
                 int end = Math.min(bytes.length, at + size);
@@ -287,7 +287,8 @@ class ConversationTest {
     @Test
     void onlyAPayloadMayExceedTheLimitForControlData() {
         MqttSettings settings =
-                new MqttSettings(65_536, 100, 50, 10, 0, 0, 10, 0, 0, "", ShareStrategies.DEFAULT);
+                new MqttSettings(
+                        65_536, 100, 50, 10, 0, 0, 10, 0, 0, "", ShareStrategies.DEFAULT, false);
         Properties large = Properties.builder().user("name", "x".repeat(100)).build();
         for (Packet refused :
                 List.of(

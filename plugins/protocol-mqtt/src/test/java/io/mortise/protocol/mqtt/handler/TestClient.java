@@ -49,7 +49,8 @@ final class TestClient implements AutoCloseable {
                     2,
                     2,
                     "r/{client_id}",
-                    ShareStrategies.DEFAULT);
+                    ShareStrategies.DEFAULT,
+                    false);
 
     final FakeBroker broker = new FakeBroker();
     final TestMetrics metrics = new TestMetrics();

@@ -5,6 +5,7 @@ package io.mortise.protocol.rocketmq.core;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -16,8 +17,9 @@ import java.util.Locale;
  * The authenticated sender of a request, with its authorization checks. Thread-safe.
  *
  * @param host the peer's address, in the form that ACL rules use
+ * @param quota the quota to which the caller's messages are charged
  */
-public record Caller(Security security, Principal principal, String host) {
+public record Caller(Security security, Principal principal, String host, ClientQuota quota) {
     /** The name of the only cluster resource, in every protocol. */
     private static final String CLUSTER = "kafka-cluster";
 
@@ -59,6 +61,20 @@ public record Caller(Security security, Principal principal, String host) {
     /** Calls {@link #require} for the cluster resource. */
     public void requireOnCluster(Operation operation) {
         require(operation, ResourceType.CLUSTER, CLUSTER);
+    }
+
+    /**
+     * Like {@link #requireOnCluster}, for the settings and statistics that all tenants share. Only
+     * the rules of the default tenant can allow that.
+     */
+    public void requireOnBroker(Operation operation) {
+        if (!tenant().equals(TenantId.DEFAULT)) {
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "the request concerns the whole broker, and needs a user of the tenant"
+                            + " 'default'");
+        }
+        requireOnCluster(operation);
     }
 
     private static String lower(Enum<?> value) {

@@ -28,7 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Stores the messages of one connection in call order. Confined to the connection's event loop.
@@ -71,7 +72,7 @@ public final class Sender {
     }
 
     private final Services services;
-    private final Executor loop;
+    private final ScheduledExecutorService loop;
     private final Runnable unblocked;
     private final Records.Builder builder;
     private final Placement placement = new Placement();
@@ -84,7 +85,7 @@ public final class Sender {
      *
      * @param unblocked runs when {@link #blocked} has become false
      */
-    public Sender(Services services, Executor loop, Runnable unblocked) {
+    public Sender(Services services, ScheduledExecutorService loop, Runnable unblocked) {
         this.services = services;
         this.loop = loop;
         this.unblocked = unblocked;
@@ -101,8 +102,8 @@ public final class Sender {
     }
 
     /**
-     * Stores a producer's messages. Checks authorization, creates the topic if necessary, and holds
-     * a delayed or half message according to its properties.
+     * Stores a producer's messages. Checks the tenant's quotas and authorization, creates the topic
+     * if necessary, and holds a delayed or half message according to its properties.
      *
      * @param messages a single message, or a batch of normal messages, which get consecutive
      *     offsets; ownership is taken
@@ -114,13 +115,58 @@ public final class Sender {
             List<RocketMessage> messages,
             Outcome outcome) {
         long dueMillis;
+        long delayNanos;
         try {
             dueMillis = check(messages);
+            delayNanos =
+                    caller.quota().isLimited()
+                            ? caller.quota().admitPublish(chargedBytes(messages))
+                            : 0;
         } catch (RefusedException refused) {
             outcome.refused(refused.refusal());
             return;
         }
-        submit(new Send(caller, topic, queueId, messages, dueMillis, outcome));
+        submit(
+                new Send(
+                        caller,
+                        topic,
+                        queueId,
+                        messages,
+                        dueMillis,
+                        delayNanos == 0 ? outcome : delayed(outcome, delayNanos)));
+    }
+
+    private static long chargedBytes(List<RocketMessage> messages) {
+        long bytes = bodyBytes(messages);
+        for (RocketMessage message : messages) {
+            for (Map.Entry<String, String> property : message.properties().entrySet()) {
+                bytes += (long) property.getKey().length() + property.getValue().length();
+            }
+        }
+        return bytes;
+    }
+
+    /**
+     * Slows a producer by delaying its response. The connection cannot pause instead, because
+     * consumers and other tenants may share it.
+     */
+    private Outcome delayed(Outcome outcome, long delayNanos) {
+        long dueNanos = services.clock().nanoTime() + delayNanos;
+        return new Outcome() {
+            @Override
+            public void sent(Sent sent) {
+                var _ =
+                        loop.schedule(
+                                () -> outcome.sent(sent),
+                                dueNanos - services.clock().nanoTime(),
+                                TimeUnit.NANOSECONDS);
+            }
+
+            @Override
+            public void refused(Refusal refusal) {
+                outcome.refused(refusal);
+            }
+        };
     }
 
     /**

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.rocketmq.core;
 
+import io.mortise.connections.OpenConnection;
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Topic;
@@ -95,12 +96,12 @@ public final class Warnings {
     public void consumerRefused(String group, String reason) {
         warn(
                 "A consumer cannot join group '{}' and gets no messages: {}",
-                printable(group),
-                printable(reason));
+                excerpt(group),
+                excerpt(reason));
     }
 
-    private static String printable(String text) {
-        return text.substring(0, Math.min(text.length(), 500)).replaceAll("\\p{Cntrl}", "?");
+    private static String excerpt(String text) {
+        return OpenConnection.printable(text.substring(0, Math.min(text.length(), 500)));
     }
 
     private synchronized void warn(String format, Object... arguments) {

@@ -9,6 +9,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.protocol.Connection;
 import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Security;
 import io.mortise.spi.security.SigningKey;
@@ -24,8 +25,8 @@ import java.util.regex.Pattern;
 
 /**
  * Authenticates each call of one gRPC connection by the signature in its headers. A call without a
- * signature is anonymous. Calls are admitted in arrival order. Confined to the connection's event
- * loop.
+ * signature is anonymous, unless the client logs in by certificate. Calls are admitted in arrival
+ * order. Confined to the connection's event loop.
  */
 final class GrpcAuthenticator {
     private static final AsciiString AUTHORIZATION = AsciiString.cached("authorization");
@@ -118,8 +119,7 @@ final class GrpcAuthenticator {
                     callback.completed(admitted, refusal);
                 };
         if (shown.isEmpty()) {
-            security.authenticate(
-                    credentials(null), connection.channel().eventLoop(), later(judged));
+            authenticateUnsigned(later(judged));
             return;
         }
         byte[] signature = HexFormat.of().parseHex(signed.group(2));
@@ -133,6 +133,15 @@ final class GrpcAuthenticator {
                     text,
                     connection.channel().eventLoop(),
                     later(judged));
+        }
+    }
+
+    private void authenticateUnsigned(Security.AuthenticationCallback callback) {
+        CertificateLogin login = connection.certificateLogin();
+        if (login == null) {
+            security.authenticate(credentials(null), connection.channel().eventLoop(), callback);
+        } else {
+            security.identify(login, credentials(null), connection.channel().eventLoop(), callback);
         }
     }
 

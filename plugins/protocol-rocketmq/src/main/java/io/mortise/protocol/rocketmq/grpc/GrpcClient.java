@@ -3,6 +3,7 @@
 package io.mortise.protocol.rocketmq.grpc;
 
 import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.ConnectionQuotas;
 import io.mortise.protocol.rocketmq.core.Sender;
 import io.mortise.protocol.rocketmq.core.Sent;
 import io.mortise.protocol.rocketmq.core.Services;
@@ -73,6 +74,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     private final Methods methods;
     private final Connection connection;
     private final GrpcAuthenticator login;
+    private final ConnectionQuotas quotas;
     private final Sender sender;
     private final long openedNanos;
     private final Map<SessionKey, ClientSession> sessions = new HashMap<>();
@@ -86,6 +88,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
         this.openedNanos = services.clock().nanoTime();
         this.connection = connection;
         this.login = new GrpcAuthenticator(services.broker().security(), connection);
+        this.quotas = new ConnectionQuotas(services.broker().quotas());
         this.sender = new Sender(services, loop(), () -> {}); // send() limits the pending bytes
         this.sweeps =
                 loop().scheduleWithFixedDelay(
@@ -283,7 +286,8 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
                             new Caller(
                                     services.broker().security(),
                                     principal,
-                                    remote().getAddress().getHostAddress()),
+                                    remote().getAddress().getHostAddress(),
+                                    quotas.of(principal.tenant())),
                             clientId);
             sessions.put(key, session);
             Objects.requireNonNull(grpc).loggedIn();
@@ -336,6 +340,7 @@ final class GrpcClient extends ChannelInboundHandlerAdapter implements Connected
     /** Releases all sessions after the connection has closed. */
     void closed() {
         sweeps.cancel(false);
+        quotas.close();
         sessions.values().forEach(ClientSession::end);
         sessions.clear();
     }

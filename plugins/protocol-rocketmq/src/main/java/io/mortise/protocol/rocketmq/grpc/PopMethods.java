@@ -74,6 +74,7 @@ record PopMethods(Services services, RequestResolver lookups, PopQueues pop) {
         } else {
             poll.invisibleFor(receive.invisibleMillis());
         }
+        poll.chargedTo(request.caller().quota().consuming());
         request.call().onEnd(poll::cancel);
         pop.poll(group, topic, false, poll.attempt(receive.attemptId()));
     }

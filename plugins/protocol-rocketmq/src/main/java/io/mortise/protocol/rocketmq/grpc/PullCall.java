@@ -41,6 +41,7 @@ final class PullCall implements Records.Visitor {
     private long bytes;
     private boolean reading;
     private boolean late;
+    private boolean overQuota;
 
     PullCall(
             Services services,
@@ -76,6 +77,19 @@ final class PullCall implements Records.Visitor {
                             timeout.cancel(false);
                             reader.close();
                         });
+        long delayNanos = request.caller().quota().consuming().charge(0);
+        overQuota = delayNanos > 0;
+        if (overQuota && delayNanos < TimeUnit.MILLISECONDS.toNanos(waitMillis)) {
+            var _ =
+                    request.loop()
+                            .schedule(
+                                    () -> {
+                                        overQuota = false;
+                                        advance();
+                                    },
+                                    delayNanos,
+                                    TimeUnit.NANOSECONDS);
+        }
         advance();
     }
 
@@ -89,8 +103,9 @@ final class PullCall implements Records.Visitor {
             found.forEach(request.call()::send);
             var group = new GroupId(request.caller().tenant(), pull.group().fullName());
             services.statistics().delivered(group, partition.topic(), found.size(), bytes);
+            request.caller().quota().consuming().charge(bytes);
             request.answer(Responses.nextOffset(offset));
-        } else if (offset < partition.lastStableOffset()) {
+        } else if (!overQuota && offset < partition.lastStableOffset()) {
             reading = true;
             reader.read(offset, MAX_BYTES, this);
         }

@@ -95,7 +95,7 @@ final class BrokerAdministration {
     }
 
     void runtime(Request request) {
-        request.caller().requireOnCluster(Operation.DESCRIBE);
+        request.caller().requireOnBroker(Operation.DESCRIBE);
         TenantId tenant = request.caller().tenant();
         request.after(
                 CompletableFuture.supplyAsync(
@@ -220,7 +220,7 @@ final class BrokerAdministration {
     private Meter meter(Caller caller, String name, String key) {
         return switch (name) {
             case "BROKER_PUT_NUMS", "BROKER_GET_NUMS" -> {
-                caller.requireOnCluster(Operation.DESCRIBE);
+                caller.requireOnBroker(Operation.DESCRIBE);
                 yield name.equals("BROKER_PUT_NUMS") ? statistics.sends() : statistics.deliveries();
             }
             case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" ->
@@ -258,7 +258,7 @@ final class BrokerAdministration {
     }
 
     void config(Request request) {
-        request.caller().requireOnCluster(Operation.DESCRIBE_CONFIGS);
+        request.caller().requireOnBroker(Operation.DESCRIBE_CONFIGS);
         var text = new StringBuilder();
         new TreeMap<>(services.context().config().values())
                 .forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));

@@ -18,16 +18,20 @@ import io.mortise.spi.security.Operation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Finds a topic's messages by key, unique key or tag. There is no index, so the queues are scanned
- * backwards from their ends for as long as a client waits. Confined to the connection's event loop.
+ * backwards from the query's end time for as long as a client waits. Confined to the connection's
+ * event loop.
  */
 final class KeyQuery {
     private static final long TIME_NANOS = TimeUnit.MILLISECONDS.toNanos(2500);
@@ -49,6 +53,13 @@ final class KeyQuery {
     private final long startNanos;
     private final StoredMessageEncoder form;
     private final ArrayDeque<Range> ranges = new ArrayDeque<>();
+
+    /**
+     * The offsets from the first message after the end time on. They are scanned last, and can
+     * match only if timestamps are out of order.
+     */
+    private final ArrayDeque<Range> laterRanges = new ArrayDeque<>();
+
     private final ByteBuf body = Unpooled.buffer();
     private int count;
 
@@ -78,31 +89,39 @@ final class KeyQuery {
         List<CompletionStage<?>> bounded = new ArrayList<>();
         for (int i = 0; i < topic.partitionCount(); i++) {
             Partition partition = Catalog.partition(topic, i);
+            CompletionStage<Long> end =
+                    endMillis == Long.MAX_VALUE
+                            ? CompletableFuture.completedFuture(partition.lastStableOffset())
+                            : MessageLookup.offsetAt(request, partition, endMillis + 1);
             bounded.add(
                     MessageLookup.offsetAt(request, partition, beginMillis)
-                            .thenAccept(
-                                    from ->
-                                            ranges.add(
-                                                    new Range(
-                                                            partition,
-                                                            from,
-                                                            partition.lastStableOffset()))));
+                            .thenAcceptBoth(
+                                    end,
+                                    (from, to) -> addRanges(partition, from, Math.max(from, to))));
         }
         request.after(Remoting.all(bounded), _ -> step());
     }
 
+    private void addRanges(Partition partition, long from, long to) {
+        ranges.add(new Range(partition, from, to));
+        if (to < partition.lastStableOffset()) {
+            laterRanges.add(new Range(partition, to, partition.lastStableOffset()));
+        }
+    }
+
     private void step() {
-        if (ranges.isEmpty()
+        ArrayDeque<Range> next = ranges.isEmpty() ? laterRanges : ranges;
+        if (next.isEmpty()
                 || full()
                 || request.connection().ending()
                 || clock.nanoTime() - startNanos > TIME_NANOS) {
             answer();
             return;
         }
-        Range range = ranges.remove();
+        Range range = next.remove();
         long from = Math.max(range.from(), range.to() - STEP_OFFSETS);
         if (from > range.from()) {
-            ranges.add(new Range(range.partition(), range.from(), from));
+            next.add(new Range(range.partition(), range.from(), from));
         }
         request.after(
                 MessageLookup.scan(
@@ -135,15 +154,31 @@ final class KeyQuery {
                 : value.equals(key);
     }
 
+    /** Explains a result that is empty or incomplete. */
+    private @Nullable String remark() {
+        if (count >= wanted) {
+            return null;
+        }
+        if (full()) {
+            return "the result may be incomplete; it has reached the size limit";
+        }
+        if (!ranges.isEmpty()) {
+            return (count > 0
+                            ? "the result may be incomplete"
+                            : "no match among the newest messages")
+                    + "; the search timed out before it reached the older ones";
+        }
+        if (!laterRanges.isEmpty()) {
+            return "the time range was searched, but the search for messages with timestamps out of"
+                    + " order timed out";
+        }
+        return count > 0 ? null : "can not find message, maybe time range not correct";
+    }
+
     private void answer() {
-        String why =
-                ranges.isEmpty()
-                        ? "can not find message, maybe time range not correct"
-                        : "no match among the newest messages; the search timed out before it"
-                                + " reached the older ones";
         request.answer(
                 count > 0 ? ResponseCode.SUCCESS : ResponseCode.QUERY_NOT_FOUND,
-                count > 0 ? null : why,
+                remark(),
                 body,
                 "indexLastUpdateTimestamp",
                 clock.wallMillis(),

@@ -75,7 +75,7 @@ final class PopHandler {
                         fields.number("pollTime", 0),
                         waiting);
         waiting.open = request.connection().whileOpen(poll::giveUp);
-        poll.attempt(fields.text("attemptId", ""));
+        poll.attempt(fields.text("attemptId", "")).chargedTo(request.caller().quota().consuming());
         request.forgetCommand();
         queues.poll(
                 group,

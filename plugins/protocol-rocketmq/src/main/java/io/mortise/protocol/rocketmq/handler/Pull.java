@@ -40,6 +40,9 @@ final class Pull implements Records.Visitor {
      */
     private static final int MAX_EMPTY_READS = 8;
 
+    /** The longest wait for the tenant's rate. Clients allow 10 s more than they ask to wait. */
+    private static final long MAX_QUOTA_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /**
      * The parameters of a pull.
      *
@@ -75,7 +78,39 @@ final class Pull implements Records.Visitor {
         this.offset = offset;
     }
 
-    void read() {
+    /** Reads as soon as the tenant's consume rate has covered the earlier deliveries. */
+    void start() {
+        long delayNanos = request.caller().quota().consuming().charge(0);
+        if (delayNanos == 0) {
+            read();
+            return;
+        }
+        Runnable giveUp =
+                () -> {
+                    if (!answered) {
+                        answer(ResponseCode.PULL_RETRY_IMMEDIATELY, "NO_MATCHED_MESSAGE");
+                    }
+                };
+        Registration open = connection.whileOpen(giveUp);
+        Runnable next =
+                () -> {
+                    open.close();
+                    if (delayNanos > MAX_QUOTA_WAIT_NANOS) {
+                        giveUp.run();
+                    } else {
+                        wake();
+                    }
+                };
+        var _ =
+                connection
+                        .loop()
+                        .schedule(
+                                () -> request.attempt(next),
+                                Math.min(delayNanos, MAX_QUOTA_WAIT_NANOS),
+                                TimeUnit.NANOSECONDS);
+    }
+
+    private void read() {
         long reset =
                 remoting.resets()
                         .take(wanted.group(), partition.topic(), partition.index(), connection);
@@ -225,6 +260,7 @@ final class Pull implements Records.Visitor {
         remoting.services()
                 .statistics()
                 .delivered(wanted.group(), partition.topic(), count, body.readableBytes());
+        request.caller().quota().consuming().charge(body.readableBytes());
         end();
         request.answer(
                 code,

@@ -88,7 +88,7 @@ final class PullHandler {
             offset = Math.max(offset, partition.logStartOffset());
         }
         request.forgetCommand();
-        new Pull(remoting, request, partition, wanted, offset).read();
+        new Pull(remoting, request, partition, wanted, offset).start();
     }
 
     private Filter brought(Request request, Partition partition) {

@@ -12,6 +12,7 @@ import io.mortise.protocol.rocketmq.mapping.MessageMapping;
 import io.mortise.protocol.rocketmq.mapping.Names;
 import io.mortise.protocol.rocketmq.mapping.RocketMessage;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.DeathReason;
@@ -78,7 +79,11 @@ final class DeadLetterMover implements QueueListener {
         properties.computeIfAbsent(
                 Popped.DEAD_MESSAGE_ID, _ -> properties.get(Properties.UNIQUE_KEY));
         var broker =
-                new Caller(services.broker().security(), Principal.ofBroker(group.tenant()), "");
+                new Caller(
+                        services.broker().security(),
+                        Principal.ofBroker(group.tenant()),
+                        "",
+                        ClientQuota.NONE);
         sender.forward(
                 broker,
                 Names.DEAD_LETTERS + group.name(),

@@ -4,6 +4,7 @@ package io.mortise.protocol.rocketmq.pop;
 
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.ClientQuota;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 
@@ -61,6 +62,7 @@ public final class Poll {
     private final int batchSize;
     private final Answer answer;
     private final ScheduledFuture<?> timeout;
+    private ClientQuota.Rate rate = ClientQuota.NONE.consuming();
     private long bytes;
     private boolean done;
 
@@ -102,6 +104,32 @@ public final class Poll {
     public Poll inOrder(boolean wanted) {
         ordered = wanted;
         return this;
+    }
+
+    /**
+     * Sets the rate of the client's tenant, which delays the poll and is charged with its result.
+     */
+    public Poll chargedTo(ClientQuota.Rate consuming) {
+        rate = consuming;
+        return this;
+    }
+
+    /** Runs a task when the rate has covered earlier deliveries, unless the poll has ended then. */
+    void whenWithinRate(Runnable serve) {
+        long delayNanos = rate.charge(0);
+        if (delayNanos == 0) {
+            serve.run();
+        } else if (delayNanos < timeout.getDelay(TimeUnit.NANOSECONDS)) {
+            var _ =
+                    loop.schedule(
+                            () -> {
+                                if (!done) {
+                                    serve.run();
+                                }
+                            },
+                            delayNanos,
+                            TimeUnit.NANOSECONDS);
+        }
     }
 
     /** Cancels the poll without invoking its callback. */
@@ -146,6 +174,7 @@ public final class Poll {
 
     void complete(@Nullable Refusal refusal) {
         if (end()) {
+            rate.charge(bytes);
             answer.completed(messages, refusal);
         }
     }

@@ -83,6 +83,10 @@ public final class PopQueues implements Registration {
      *     its age
      */
     public void poll(GroupId group, Topic topic, boolean earliest, Poll poll) {
+        poll.whenWithinRate(() -> serve(group, topic, earliest, poll));
+    }
+
+    private void serve(GroupId group, Topic topic, boolean earliest, Poll poll) {
         if (closed) {
             poll.complete(PopConsumer.STOPPING);
             return;
@@ -100,7 +104,7 @@ public final class PopQueues implements Registration {
                     if (failure != null) {
                         poll.complete(Refusals.of(failure));
                     } else if (!poll.done()) {
-                        poll(group, topic, earliest, poll);
+                        serve(group, topic, earliest, poll);
                     }
                 },
                 poll.loop);

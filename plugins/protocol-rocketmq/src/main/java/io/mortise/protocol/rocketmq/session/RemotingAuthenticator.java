@@ -6,9 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.protocol.rocketmq.codec.Command;
 import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.ConnectionQuotas;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.Security;
@@ -42,6 +46,7 @@ final class RemotingAuthenticator {
 
     private final Security security;
     private final Connection connection;
+    private final ConnectionQuotas quotas;
     private final Set<Principal> principals = new HashSet<>();
 
     // The cached identity and credentials of the last authenticated request.
@@ -50,7 +55,8 @@ final class RemotingAuthenticator {
     private @Nullable SigningKey key;
     private long rulesVersion;
 
-    RemotingAuthenticator(Security security, Connection connection) {
+    RemotingAuthenticator(Security security, Connection connection, ConnectionQuotas quotas) {
+        this.quotas = quotas;
         this.security = security;
         this.connection = connection;
     }
@@ -91,7 +97,7 @@ final class RemotingAuthenticator {
                     if (admission == null) {
                         outcome.accept(
                                 null,
-                                name == null
+                                name == null && connection.certificateLogin() == null
                                         ? new Refusal(
                                                 Reason.NOT_AUTHENTICATED,
                                                 "No accessKey is configured: this broker requires"
@@ -107,10 +113,13 @@ final class RemotingAuthenticator {
                                                 + MAX_PRINCIPALS
                                                 + " users"));
                     } else {
-                        outcome.accept(admit(name, admission.principal(), version), null);
+                        admit(name, admission.principal(), version, outcome);
                     }
                 };
-        if (name == null) {
+        CertificateLogin login = name == null ? connection.certificateLogin() : null;
+        if (login != null) {
+            security.identify(login, claimed, connection.channel().eventLoop(), callback);
+        } else if (name == null) {
             security.authenticate(claimed, connection.channel().eventLoop(), callback);
         } else {
             byte[] values = values(request);
@@ -128,13 +137,29 @@ final class RemotingAuthenticator {
         }
     }
 
-    private Caller admit(@Nullable String name, Principal principal, long version) {
+    private void admit(
+            @Nullable String name,
+            Principal principal,
+            long version,
+            BiConsumer<@Nullable Caller, @Nullable Refusal> outcome) {
+        ClientQuota quota;
+        try {
+            quota = quotas.of(principal.tenant());
+        } catch (RefusedException e) {
+            outcome.accept(null, e.refusal());
+            return;
+        }
         principals.add(principal);
         accessKey = name;
-        key = principal.anonymous() ? null : security.signingKey(principal);
+        key = name == null || principal.anonymous() ? null : security.signingKey(principal);
         rulesVersion = version;
-        caller = new Caller(security, principal, connection.remote().getAddress().getHostAddress());
-        return caller;
+        caller =
+                new Caller(
+                        security,
+                        principal,
+                        connection.remote().getAddress().getHostAddress(),
+                        quota);
+        outcome.accept(caller, null);
     }
 
     boolean actsForOneOf(Set<Principal> revoked) {

@@ -9,6 +9,7 @@ import io.mortise.protocol.rocketmq.codec.Frames;
 import io.mortise.protocol.rocketmq.codec.MalformedException;
 import io.mortise.protocol.rocketmq.codec.ResponseCode;
 import io.mortise.protocol.rocketmq.core.Caller;
+import io.mortise.protocol.rocketmq.core.ConnectionQuotas;
 import io.mortise.protocol.rocketmq.core.Listening;
 import io.mortise.protocol.rocketmq.core.QueueReaders;
 import io.mortise.protocol.rocketmq.core.Sender;
@@ -81,6 +82,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
     private final Clients clients;
     private final Handler handler;
     private final RemotingAuthenticator login;
+    private final ConnectionQuotas quotas;
     private final Sender sender;
     private final QueueReaders readers;
     private final InetSocketAddress storeHost;
@@ -111,7 +113,8 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         this.handler = handler;
         this.memory = new FrameReservation(services.broker().memory(), loop(), this);
         this.assembler = new FrameAssembler(memory);
-        this.login = new RemotingAuthenticator(services.broker().security(), connection);
+        this.quotas = new ConnectionQuotas(services.broker().quotas());
+        this.login = new RemotingAuthenticator(services.broker().security(), connection, quotas);
         this.sender = new Sender(services, loop(), this::resume);
         this.storeHost = storeHost(endpoint(), (InetSocketAddress) channel.localAddress());
         this.readers = new QueueReaders(services, loop(), storeHost);
@@ -529,6 +532,7 @@ public final class RemotingConnection extends ChannelInboundHandlerAdapter
         endWaits();
         sweeping.cancel(false);
         clients.left(this);
+        quotas.close();
         readers.close();
         assembler.release();
         memory.release();

@@ -3,8 +3,11 @@
 package io.mortise.protocol.amqp.management;
 
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.broker.Messages;
+import io.mortise.spi.broker.Quotas;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.MemoryBudget;
@@ -20,7 +23,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** A view of the broker for one {@link InProcessClient} whose user is already authenticated. */
-record ActingBroker(Broker broker, Principal principal) implements Broker, Security {
+record ActingBroker(Broker broker, Principal principal) implements Broker, Security, Quotas {
+    @Override
+    public Quotas quotas() {
+        return this;
+    }
+
+    /** Does not count the client, which lasts for one HTTP request. */
+    @Override
+    public ClientQuota connect(TenantId tenant) {
+        return attach(tenant);
+    }
+
+    @Override
+    public ClientQuota attach(TenantId tenant) {
+        return broker.quotas().attach(tenant);
+    }
+
     @Override
     public Security security() {
         return this;
@@ -82,6 +101,11 @@ record ActingBroker(Broker broker, Principal principal) implements Broker, Secur
     @Override
     public List<Node> nodes() {
         return broker.nodes();
+    }
+
+    @Override
+    public List<Member> otherMembers() {
+        return broker.otherMembers();
     }
 
     @Override

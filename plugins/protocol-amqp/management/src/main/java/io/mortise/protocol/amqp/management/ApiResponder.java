@@ -73,8 +73,15 @@ final class ApiResponder implements Responder {
         uri.parameters().forEach((name, values) -> query.put(name, values.getFirst()));
         Routes.Found found = routes().find(request.method(), path.substring(ROOT.length()));
         var call =
-                new Call(caller, found.variables(), query, request.headers().get("X-Reason"), body);
+                new Call(
+                        caller,
+                        found.variables(),
+                        query,
+                        request.headers().get("X-Reason"),
+                        body,
+                        request.relayNodeId());
         try {
+            TenantPaths.check(call, path.substring(ROOT.length()));
             Object said = found.handler().answer(call);
             audit(caller, request.method(), path, true);
             return said instanceof Answer answer ? answer : Answer.ok(said);

@@ -199,20 +199,18 @@ final class BindingRoutes {
                         0, it.destination(), it.source(), it.routingKey(), false, it.arguments());
     }
 
+    /** Returns the method that removes a binding. */
+    static Method unbinding(Binding it) {
+        return it.toQueue()
+                ? new QueueUnbind(0, it.destination(), it.source(), it.routingKey(), it.arguments())
+                : new ExchangeUnbind(
+                        0, it.destination(), it.source(), it.routingKey(), false, it.arguments());
+    }
+
     private Object unbind(Call call) {
         Principal actor = call.actor(hosts);
         Binding it = find(call, actor.tenant());
-        Method request =
-                it.toQueue()
-                        ? new QueueUnbind(
-                                0, it.destination(), it.source(), it.routingKey(), it.arguments())
-                        : new ExchangeUnbind(
-                                0,
-                                it.destination(),
-                                it.source(),
-                                it.routingKey(),
-                                false,
-                                it.arguments());
+        Method request = unbinding(it);
         try (InProcessClient client = inside.connect(call.caller(), actor)) {
             client.call(request);
         }

@@ -18,6 +18,7 @@ import java.util.Map;
  * @param query the decoded query parameters
  * @param reason the {@code X-Reason} header, which says why a connection is closed, or null
  * @param content the request body
+ * @param relayNodeId the node that relays the request, or -1
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Call(
@@ -25,7 +26,8 @@ record Call(
         Map<String, String> variables,
         Map<String, String> query,
         @Nullable String reason,
-        byte[] content) {
+        byte[] content,
+        int relayNodeId) {
     /** A variable of the path. */
     String variable(String name) {
         String value = variables.get(name);
@@ -81,13 +83,15 @@ record Call(
 
     private TenantId host(VirtualHosts hosts) {
         TenantId tenant = VirtualHosts.tenant(variable("vhost"));
-        if (tenant == null || !hosts.exists(tenant)) {
+        // The tenant of a user exists even if it was neither created nor declared.
+        if (tenant == null
+                || !(hosts.exists(tenant) || tenant.equals(caller.principal().tenant()))) {
             throw ApiException.notFound();
         }
         return tenant;
     }
 
-    private static ApiException noAccess() {
+    static ApiException noAccess() {
         return ApiException.notAuthorised("User not authorised to access virtual host");
     }
 
@@ -95,6 +99,9 @@ record Call(
     List<TenantId> hosts(VirtualHosts hosts) {
         if (has("vhost")) {
             return List.of(seenHost(hosts));
+        }
+        if (caller.isConfined()) {
+            return List.of(caller.principal().tenant());
         }
         return hosts.all().stream().filter(caller::sees).toList();
     }

@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.management;
 
 import io.mortise.protocol.amqp.host.VirtualHosts;
+import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The authenticated sender of a request.
@@ -34,15 +36,29 @@ record Caller(
                 : remote.getAddress().getHostAddress();
     }
 
-    /** Returns true if the access rules grant the caller the tag. */
+    /** Returns true if the caller is a user of a tenant other than the default one. */
+    boolean isConfined() {
+        return !principal.tenant().equals(TenantId.DEFAULT);
+    }
+
+    /**
+     * Returns true if the access rules grant the caller the tag. A tenant's administrator writes
+     * that tenant's rules, so only those of the default tenant grant the tags that cover the whole
+     * broker.
+     */
     boolean is(Tag tag) {
+        boolean brokerWide = tag == Tag.ADMINISTRATOR || tag == Tag.MONITORING;
+        return !(brokerWide && isConfined()) && hasRuleFor(tag);
+    }
+
+    private boolean hasRuleFor(Tag tag) {
         return security.allowed(
                 principal, host(), tag.needed(), ResourceType.CLUSTER, Tag.RESOURCE);
     }
 
     /** Returns true if the caller may use the management API. */
     boolean isAdmitted() {
-        return is(Tag.MANAGEMENT) || is(Tag.MONITORING);
+        return hasRuleFor(Tag.MANAGEMENT) || hasRuleFor(Tag.MONITORING);
     }
 
     /** Returns the caller's tags, omitting those implied by administrator or policymaker. */
@@ -62,6 +78,18 @@ record Caller(
     /** Returns the caller's principal in a virtual host, or null if it has no access. */
     @Nullable Principal in(TenantId tenant) {
         return hosts.enter(security, principal, host(), VirtualHosts.name(tenant));
+    }
+
+    /**
+     * Returns a filter for the open connections that the caller may see and close. Without a rule
+     * for the monitoring tag, these are only the caller's own.
+     */
+    Predicate<ClientConnection> connections() {
+        TenantId own = principal.tenant();
+        if (hasRuleFor(Tag.MONITORING)) {
+            return it -> !isConfined() || it.principal().tenant().equals(own);
+        }
+        return it -> it.userName().equals(name) && it.login().tenant().equals(own);
     }
 
     /** Returns true if the caller may see the contents of a virtual host. */

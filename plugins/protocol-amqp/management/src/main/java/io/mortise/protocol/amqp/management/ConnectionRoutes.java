@@ -66,17 +66,14 @@ final class ConnectionRoutes {
         return all;
     }
 
-    /**
-     * Returns the request's connection filter. Without the monitoring tag, a user sees only its
-     * own.
-     */
+    /** Returns the request's connection filter. */
     private static Predicate<ClientConnection> asked(Call call) {
-        boolean everybodys = call.caller().is(Tag.MONITORING);
+        Predicate<ClientConnection> visible = call.caller().connections();
         String user = call.variables().get("user");
         String host = call.variables().get("vhost");
         String name = call.variables().get("name");
         return it ->
-                (everybodys || it.userName().equals(call.caller().name()))
+                visible.test(it)
                         && (user == null || it.userName().equals(user))
                         && (host == null || it.virtualHost().equals(host))
                         && (name == null || it.name().equals(name));

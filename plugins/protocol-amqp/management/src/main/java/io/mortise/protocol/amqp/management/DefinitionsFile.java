@@ -47,7 +47,8 @@ public final class DefinitionsFile {
                             loop,
                             inside.broker().security(),
                             inside.hosts());
-            new DefinitionImport(inside).all(new Call(caller, Map.of(), Map.of(), null, content));
+            new DefinitionImport(inside)
+                    .all(new Call(caller, Map.of(), Map.of(), null, content, -1));
         } catch (ApiException invalid) {
             throw refusal(file, String.valueOf(invalid.getMessage()));
         } finally {

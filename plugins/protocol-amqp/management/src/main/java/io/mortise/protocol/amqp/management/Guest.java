@@ -58,9 +58,10 @@ final class Guest {
         if (credential == null) {
             return;
         }
-        List<AccessRule> rules = new ArrayList<>(withoutCredentials());
+        List<TenantId> shared = hosts.all().stream().filter(it -> !hosts.isIsolated(it)).toList();
+        List<AccessRule> rules = new ArrayList<>(withoutCredentials(shared));
         rules.addAll(Tag.rules(Tag.ADMINISTRATOR.wireName(), NAME));
-        for (TenantId tenant : hosts.all()) {
+        for (TenantId tenant : shared) {
             rules.addAll(Permissions.rules(tenant, new Permission(NAME, ".*", ".*", ".*")));
         }
         access.change(List.of(), rules).toCompletableFuture().join();
@@ -80,12 +81,12 @@ final class Guest {
      * credentials.
      */
     void forget() {
-        access.change(withoutCredentials(), List.of()).toCompletableFuture().join();
+        access.change(withoutCredentials(hosts.all()), List.of()).toCompletableFuture().join();
     }
 
-    private List<AccessRule> withoutCredentials() {
+    private static List<AccessRule> withoutCredentials(List<TenantId> tenants) {
         List<AccessRule> rules = new ArrayList<>();
-        for (TenantId tenant : hosts.all()) {
+        for (TenantId tenant : tenants) {
             for (String host : LOOPBACK) {
                 for (ResourceType type : USED_BY_CLIENTS) {
                     rules.add(everything(tenant, host, type));

@@ -2,9 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.protocol.amqp.host.VirtualHost;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker.Endpoint;
-import io.mortise.spi.broker.Broker.LogDirectory;
+import io.mortise.spi.broker.Broker.Member;
+import io.mortise.spi.broker.Broker.ReplicaSet;
+import io.mortise.spi.broker.NodeResources;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,10 +44,10 @@ final class HealthRoutes {
     static void add(Routes routes, ManagementContext inside) {
         HealthRoutes health = new HealthRoutes(inside);
         String root = "/health/checks/";
-        routes.add("GET", root + "alarms", health::alarms);
-        routes.add("GET", root + "local-alarms", health::alarms);
-        routes.add("GET", "/healthchecks/node", health::alarms);
-        routes.add("GET", "/healthchecks/node/{node}", health::alarms);
+        routes.add("GET", root + "alarms", _ -> health.alarms(inside.broker().replicas().all()));
+        routes.add("GET", root + "local-alarms", health::localAlarms);
+        routes.add("GET", "/healthchecks/node", health::localAlarms);
+        routes.add("GET", "/healthchecks/node/{node}", health::namedNode);
         routes.add("GET", root + "port-listener/{port}", health::port);
         routes.add("GET", root + "protocol-listener/{protocols}", health::protocols);
         routes.add("GET", root + "ready-to-serve-clients", health::ready);
@@ -51,10 +56,10 @@ final class HealthRoutes {
         // The metadata is fully loaded before any request is answered.
         routes.add("GET", root + "metadata-store/initialized", _ -> OK);
         routes.add("GET", root + "metadata-store/initialized/with-data", _ -> OK);
-        // Tenants are available whenever the broker is, and no queue has replicas on other nodes.
+        // Tenants are available whenever the broker is.
         routes.add("GET", root + "virtual-hosts", _ -> OK);
-        routes.add("GET", root + "node-is-mirror-sync-critical", _ -> SINGLE);
-        routes.add("GET", root + "node-is-quorum-critical", _ -> SINGLE);
+        routes.add("GET", root + "node-is-mirror-sync-critical", health::quorumCritical);
+        routes.add("GET", root + "node-is-quorum-critical", health::quorumCritical);
         routes.add(
                 "GET",
                 root + "certificate-expiration/{within}/{unit}",
@@ -68,21 +73,87 @@ final class HealthRoutes {
                 503, ManagementJson.object("status", "failed", "reason", reason, what, value));
     }
 
-    /** Checks for the only kind of alarm: a log directory that is offline or nearly full. */
-    private Object alarms(Call call) {
-        List<Object> alarms =
-                inside.broker().logDirectories().stream()
-                        .filter(it -> inside.alarm(it) != null)
-                        .<Object>map(this::alarm)
+    /** Returns the id of the node to which the client has connected. */
+    private int reachedNode(Call call) {
+        return call.relayNodeId() < 0 ? inside.broker().self().id() : call.relayNodeId();
+    }
+
+    /** Fails if fewer than a majority of the nodes would be in sync without the reached node. */
+    private Object quorumCritical(Call call) {
+        ReplicaSet replicas = inside.broker().replicas();
+        if (replicas.all().size() == 1) {
+            return SINGLE;
+        }
+        int reached = reachedNode(call);
+        long remaining = replicas.inSync().stream().filter(id -> id != reached).count();
+        if (remaining > replicas.all().size() / 2) {
+            return OK;
+        }
+        List<Object> queues = new ArrayList<>();
+        for (TenantId tenant : call.hosts(inside.hosts())) {
+            VirtualHost host = inside.hosts().of(tenant);
+            QueueRoutes.all(host).forEach(it -> queues.add(endangered(host, it.name())));
+        }
+        return failed(
+                "There are quorum queues that would lose their quorum if the target node is shut"
+                        + " down",
+                "queues",
+                queues);
+    }
+
+    /** Describes a queue. Queues of every declared type depend on the quorum. */
+    private static Object endangered(VirtualHost host, String queue) {
+        return ManagementJson.object(
+                "name",
+                queue,
+                "readable_name",
+                "queue '%s' in vhost '%s'".formatted(queue, host.name()),
+                "virtual_host",
+                host.name(),
+                "type",
+                "quorum");
+    }
+
+    private Object localAlarms(Call call) {
+        return alarms(List.of(reachedNode(call)));
+    }
+
+    /** Checks the node in the path. Any name that is not a member's means the reached node. */
+    private Object namedNode(Call call) {
+        String name = call.variable("node");
+        List<Integer> named =
+                inside.broker().replicas().all().stream()
+                        .filter(id -> ManagementContext.nodeName(id).equals(name))
                         .toList();
+        if (named.isEmpty()) {
+            return localAlarms(call);
+        }
+        Member other = inside.otherMember(named.getFirst());
+        return other != null && !other.reachable()
+                ? failed("nodedown", "node", name)
+                : alarms(named);
+    }
+
+    /** Checks for the only kind of alarm: a log directory that is offline or nearly full. */
+    private Object alarms(List<Integer> nodeIds) {
+        List<Object> alarms = new ArrayList<>();
+        for (int id : nodeIds) {
+            String node = ManagementContext.nodeName(id);
+            for (String reason : alarmsOf(id)) {
+                alarms.add(
+                        ManagementJson.object("node", node, "resource", "disk", "reason", reason));
+            }
+        }
         return alarms.isEmpty() ? OK : failed("There are alarms in effect", "alarms", alarms);
     }
 
-    private Object alarm(LogDirectory directory) {
-        return ManagementJson.object(
-                "node", inside.nodeName(),
-                "resource", "disk",
-                "reason", inside.alarm(directory));
+    private List<String> alarmsOf(int nodeId) {
+        if (nodeId == inside.broker().self().id()) {
+            return inside.alarms(inside.disks());
+        }
+        Member other = inside.otherMember(nodeId);
+        NodeResources resources = other == null ? null : other.resources();
+        return resources == null ? List.of() : inside.alarms(resources.disks());
     }
 
     private Object port(Call call) {

@@ -15,12 +15,14 @@ import io.mortise.protocol.amqp.management.Permissions.Permission;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.session.Limits.Subject;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Broker.Member;
 import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -61,7 +63,13 @@ final class HostRoutes {
 
     private Map<String, @Nullable Object> row(TenantId tenant) {
         Map<String, @Nullable Object> row = about(hosts, tenant);
-        row.put("cluster_state", Map.of(inside.nodeName(), "running"));
+        Map<String, String> states = new TreeMap<>(Map.of(inside.nodeName(), "running"));
+        for (Member other : inside.broker().otherMembers()) {
+            states.put(
+                    ManagementContext.nodeName(other.id()),
+                    other.reachable() ? "running" : "nodedown");
+        }
+        row.put("cluster_state", states);
         row.put("tracing", false);
         row.putAll(Totals.messages(hosts, List.of(tenant)));
         return row;
@@ -161,6 +169,10 @@ final class HostRoutes {
         TenantId tenant = call.seenHost(hosts);
         if (tenant.equals(TenantId.DEFAULT)) {
             throw ApiException.badRequest("the default virtual host '/' cannot be deleted");
+        } else if (hosts.isIsolated(tenant)) {
+            throw ApiException.badRequest(
+                    "virtual host '%s' is an isolated tenant; delete it with 'mortise tenant delete'"
+                            .formatted(VirtualHosts.name(tenant)));
         }
         closeConnections(VirtualHosts.name(tenant));
         for (Permission permission : permissions.all(tenant)) {
@@ -184,7 +196,7 @@ final class HostRoutes {
             }
         }
         String name = VirtualHosts.name(tenant);
-        LimitRoutes.clear(inside.usage().limits(), Subject.VIRTUAL_HOST, name);
+        inside.usage().limits().removeAll(Subject.VIRTUAL_HOST, name);
         for (Topic topic : inside.broker().topics().all(tenant)) {
             if (!topic.internal()) {
                 await(inside.broker().topics().delete(topic.id()));

@@ -115,9 +115,4 @@ final class LimitRoutes {
         }
         throw ApiException.badRequest("Unrecognised limit '" + wireName + "'");
     }
-
-    /** Removes all individual limits of a virtual host or user. */
-    static void clear(Limits limits, Subject whose, String name) {
-        limits.of(whose, name).keySet().forEach(what -> set(limits, whose, name, what, -1));
-    }
 }

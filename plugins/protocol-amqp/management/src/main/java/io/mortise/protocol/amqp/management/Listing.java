@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.management;
 
+import io.mortise.spi.security.RegularExpressions;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.AbstractList;
@@ -123,7 +125,8 @@ final class Listing {
         try {
             Pattern pattern =
                     Pattern.compile(name, Pattern.CASE_INSENSITIVE | (regex ? 0 : Pattern.LITERAL));
-            return object -> pattern.matcher(String.valueOf(object.get("name"))).find();
+            return object ->
+                    RegularExpressions.find(pattern, String.valueOf(object.get("name")), false);
         } catch (PatternSyntaxException e) {
             throw ApiException.badRequest("'" + name + "' is not a valid regular expression");
         }

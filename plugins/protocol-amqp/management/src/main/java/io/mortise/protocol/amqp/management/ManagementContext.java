@@ -12,6 +12,9 @@ import io.mortise.protocol.amqp.traffic.Traffic;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.LogDirectory;
+import io.mortise.spi.broker.Broker.Member;
+import io.mortise.spi.broker.NodeResources;
+import io.mortise.spi.broker.NodeResources.Disk;
 import io.mortise.spi.protocol.ProtocolContext;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.Principal;
@@ -19,7 +22,9 @@ import io.netty.util.concurrent.SingleThreadEventExecutor;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -50,30 +55,72 @@ public record ManagementContext(
 
     /** Returns this node's name in RabbitMQ's format. */
     public String nodeName() {
-        return "mortise@" + broker().self().id();
+        return nodeName(broker().self().id());
     }
 
-    /** Returns the alarm text if a log directory is offline or nearly full, or null. */
-    @Nullable String alarm(LogDirectory directory) {
+    public static String nodeName(int nodeId) {
+        return "mortise@" + nodeId;
+    }
+
+    static List<String> nodeNames(List<Integer> nodeIds) {
+        return nodeIds.stream().map(ManagementContext::nodeName).toList();
+    }
+
+    /** Returns the other member of the cluster that has this id, or null if there is none. */
+    public @Nullable Member otherMember(int nodeId) {
+        return broker().otherMembers().stream()
+                .filter(it -> it.id() == nodeId)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Measures this node's process and disks. May block. */
+    public NodeResources resources() {
+        return new NodeResources(
+                ProcessHandle.current().pid(),
+                ProcessFigures.uptimeMillis(),
+                Runtime.getRuntime().availableProcessors(),
+                ProcessFigures.heapBytes(),
+                ProcessFigures.mostHeapBytes(),
+                ProcessFigures.openFiles(),
+                ProcessFigures.mostFiles(),
+                (int) ProcessFigures.threads(),
+                disks());
+    }
+
+    /** Measures this node's log directories. May block. */
+    public List<Disk> disks() {
+        return broker().logDirectories().stream().map(ManagementContext::disk).toList();
+    }
+
+    private static Disk disk(LogDirectory directory) {
         Refusal offline = directory.offline();
-        long free = directory.usableBytes();
-        if (offline != null) {
-            return offline.message();
+        return new Disk(
+                directory.path(),
+                offline == null ? null : offline.message(),
+                directory.usableBytes() == 0,
+                directory.totalBytes(),
+                directory.usableBytes());
+    }
+
+    /** Returns an alarm text for each log directory that is offline or nearly full. */
+    public List<String> alarms(List<Disk> disks) {
+        List<String> alarms = new ArrayList<>();
+        for (Disk disk : disks) {
+            long free = disk.freeBytes();
+            if (disk.offline() != null) {
+                alarms.add(disk.offline());
+            } else if (free >= 0 && (disk.full() || free < settings.diskFreeLimitBytes())) {
+                alarms.add(free + " bytes are free in " + disk.path());
+            }
         }
-        return free >= 0 && free < settings.diskFreeLimitBytes()
-                ? free + " bytes are free in " + directory.path()
-                : null;
+        return alarms;
     }
 
-    /** Returns true if any log directory has an alarm. */
-    public boolean hasAlarm() {
-        return broker().logDirectories().stream().anyMatch(it -> alarm(it) != null);
-    }
-
-    /** Returns the free bytes on the fullest message disk, or 0 if unknown. */
-    public long freeBytes() {
-        return broker().logDirectories().stream()
-                .mapToLong(LogDirectory::usableBytes)
+    /** Returns the free bytes on a node's fullest message disk, or 0 if unknown. */
+    public static long freeBytes(NodeResources node) {
+        return node.disks().stream()
+                .mapToLong(Disk::freeBytes)
                 .filter(bytes -> bytes >= 0)
                 .min()
                 .orElse(0);

@@ -12,6 +12,7 @@ import io.mortise.protocol.amqp.codec.method.BasicNack;
 import io.mortise.protocol.amqp.codec.method.BasicPublish;
 import io.mortise.protocol.amqp.codec.method.QueueDeclare;
 import io.mortise.protocol.amqp.host.VirtualHosts;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,10 @@ final class MessageRoutes {
         String exchange = ExchangeRoutes.name(call, "name");
         var method = new BasicPublish(0, exchange, body.text("routing_key"), true, false);
         BasicProperties properties = properties(body.object("properties"));
+        try (ClientQuota quota = inside.broker().quotas().attach(actor.tenant())) {
+            quota.admitPublish(
+                    0); // The client charges the message, but closes before it would wait.
+        }
         try (InProcessClient client = inside.connect(call.caller(), actor)) {
             InProcessClient.Reply reply = client.publish(method, properties, payload);
             if (!(reply.method() instanceof BasicAck)) {

@@ -8,6 +8,9 @@ import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.protocol.amqp.traffic.Traffic.Event;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.broker.Broker.Member;
+import io.mortise.spi.broker.NodeResources;
+import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +50,8 @@ final class NodeRoutes {
     private final VirtualHosts hosts;
     private final Rates rates;
 
-    /** The rate keys by user name. Users see different virtual hosts, so each has its own rates. */
-    private final Map<String, Object> askers = new ConcurrentHashMap<>();
+    /** The rate keys by user. Users see different virtual hosts, so each has its own rates. */
+    private final Map<Principal, Object> askers = new ConcurrentHashMap<>();
 
     private NodeRoutes(ManagementContext inside) {
         this.inside = inside;
@@ -101,10 +104,15 @@ final class NodeRoutes {
                         "queue_totals",
                                 rates.add(
                                         askers.computeIfAbsent(
-                                                call.caller().name(), _ -> new Object()),
+                                                call.caller().principal(), _ -> new Object()),
                                         new LinkedHashMap<>(),
                                         Totals.messages(hosts, seen)),
-                        "object_totals", objects(seen));
+                        "object_totals", objects(call.caller(), seen));
+        if (call.caller().isConfined()) {
+            // These count all tenants together.
+            overview.put("message_stats", Map.of());
+            overview.remove("churn_rates");
+        }
         if (call.caller().is(Tag.MONITORING)) {
             overview.put("listeners", listeners());
         }
@@ -133,12 +141,16 @@ final class NodeRoutes {
         return rates.add(CHURN, new LinkedHashMap<>(), events);
     }
 
-    private Map<String, @Nullable Object> objects(List<TenantId> seen) {
+    private Map<String, @Nullable Object> objects(Caller caller, List<TenantId> seen) {
         int[] clients = new int[3];
         List<int[]> counts =
                 new Clients(inside.loops())
                         .gather(
                                 (it, all) -> {
+                                    if (caller.isConfined()
+                                            && !seen.contains(it.principal().tenant())) {
+                                        return;
+                                    }
                                     int consumers =
                                             it.channels().stream()
                                                     .mapToInt(each -> each.consumers().size())
@@ -187,44 +199,78 @@ final class NodeRoutes {
 
     private Object list(Call call) {
         call.need(Tag.MONITORING);
-        return Listing.of(call.query(), List.of(row()));
+        return Listing.of(call.query(), rows());
     }
 
     private Object show(Call call) {
         call.need(Tag.MONITORING);
-        if (!call.variable("name").equals(inside.nodeName())) {
-            throw ApiException.notFound();
-        }
-        return Listing.columns(call.query(), row());
+        String name = call.variable("name");
+        return Listing.columns(
+                call.query(),
+                rows().stream()
+                        .filter(it -> name.equals(it.get("name")))
+                        .findFirst()
+                        .orElseThrow(ApiException::notFound));
     }
 
-    private Map<String, @Nullable Object> row() {
-        long mostFiles = ProcessFigures.mostFiles();
+    /** Returns a row for each node. This node is first, for scripts that read only one row. */
+    private List<Map<String, @Nullable Object>> rows() {
+        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+        rows.add(ownRow());
+        inside.broker().otherMembers().forEach(it -> rows.add(row(it)));
+        return rows;
+    }
+
+    /** Describes a node without its clients. As in RabbitMQ, one that is down has no figures. */
+    private Map<String, @Nullable Object> row(Member member) {
         Map<String, @Nullable Object> row =
                 ManagementJson.object(
-                        "name", inside.nodeName(),
-                        "type", "disc",
-                        "running", true,
-                        "being_drained", false,
-                        "os_pid", Long.toString(ProcessHandle.current().pid()),
-                        "uptime", ProcessFigures.uptimeMillis(),
-                        "processors", Runtime.getRuntime().availableProcessors(),
-                        "run_queue", inside.waitingTasks(),
-                        "mem_used", ProcessFigures.heapBytes(),
-                        "mem_limit", ProcessFigures.mostHeapBytes(),
+                        "name",
+                        ManagementContext.nodeName(member.id()),
+                        "type",
+                        "disc",
+                        "running",
+                        member.reachable(),
+                        "being_drained",
+                        false);
+        NodeResources node = member.resources();
+        if (node == null) {
+            return row;
+        }
+        long maxFiles = Math.min(node.maxFiles(), Integer.MAX_VALUE);
+        row.putAll(
+                ManagementJson.object(
+                        "os_pid", Long.toString(node.processId()),
+                        "uptime", node.uptimeMillis(),
+                        "processors", node.processors(),
+                        "run_queue", 0,
+                        "mem_used", node.heapBytes(),
+                        "mem_limit", node.maxHeapBytes(),
                         "mem_alarm", false, // only disk alarms are reported
-                        "disk_free", inside.freeBytes(),
+                        "disk_free", ManagementContext.freeBytes(node),
                         "disk_free_limit", inside.settings().diskFreeLimitBytes(),
-                        "disk_free_alarm", inside.hasAlarm(),
-                        "fd_used", ProcessFigures.openFiles(),
-                        "fd_total", Math.min(mostFiles, Integer.MAX_VALUE),
-                        "sockets_used", connections(),
-                        "sockets_total", Math.min(mostFiles, Integer.MAX_VALUE),
-                        "proc_used", ProcessFigures.threads(),
+                        "disk_free_alarm", !inside.alarms(node.disks()).isEmpty(),
+                        "fd_used", node.openFiles(),
+                        "fd_total", maxFiles,
+                        "sockets_used", 0,
+                        "sockets_total", maxFiles,
+                        "proc_used", node.threads(),
                         "proc_total", ProcessFigures.mostThreads(),
-                        "gc_num", ProcessFigures.collections(),
                         "rates_mode", RATES_MODE,
-                        "enabled_plugins", plugins());
+                        "enabled_plugins", plugins(),
+                        "applications", List.of(),
+                        "rabbitmq_version", ManagementContext.RABBITMQ,
+                        "partitions", List.of()));
+        CHURN.keySet().forEach(name -> row.put(name, 0));
+        return row;
+    }
+
+    private Map<String, @Nullable Object> ownRow() {
+        Map<String, @Nullable Object> row =
+                row(new Member(inside.broker().self().id(), true, inside.resources()));
+        row.put("run_queue", inside.waitingTasks());
+        row.put("sockets_used", connections());
+        row.put("gc_num", ProcessFigures.collections());
         row.put(
                 "applications",
                 List.of(
@@ -232,9 +278,7 @@ final class NodeRoutes {
                                 "name", "mortise",
                                 "description", "Mortise",
                                 "version", ManagementContext.version())));
-        row.put("rabbitmq_version", ManagementContext.RABBITMQ);
         row.put("erlang_version", ProcessFigures.platform());
-        row.put("partitions", List.of());
         CHURN.forEach((name, event) -> row.put(name, inside.traffic().of(event)));
         return row;
     }

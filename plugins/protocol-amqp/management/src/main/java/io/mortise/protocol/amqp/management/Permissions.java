@@ -58,7 +58,8 @@ final class Permissions {
         Map<String, Map<Operation, String>> found = new TreeMap<>();
         for (AccessRule rule : access.rules(tenant)) {
             boolean entrance = isEntrance(rule);
-            if (entrance || isRight(rule) && rule.resourceType() == ResourceType.QUEUE) {
+            boolean right = isRight(rule) && rule.resourceType() == ResourceType.QUEUE;
+            if (!rule.isForGroup() && (entrance || right)) {
                 Map<Operation, String> rights =
                         found.computeIfAbsent(user(rule), _ -> new TreeMap<>());
                 rights.put(rule.operation(), entrance ? "" : rule.pattern());
@@ -116,7 +117,7 @@ final class Permissions {
         return access.rules(tenant).stream()
                 .filter(
                         rule ->
-                                user(rule).equals(user)
+                                rule.principal().equals(AccessRule.USER + user)
                                         && (isRight(rule) || isShared(rule) || isEntrance(rule)))
                 .toList();
     }

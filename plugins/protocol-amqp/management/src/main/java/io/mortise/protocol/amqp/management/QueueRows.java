@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.traffic.Traffic.QueueType;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Broker.ReplicaSet;
 import io.mortise.spi.queue.QueueCounts;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -60,8 +60,9 @@ final class QueueRows {
                         "consumers", counts.consumers());
         if (type != QueueType.CLASSIC) { // RabbitMQ replicates these types
             row.put("leader", inside.nodeName());
-            row.put("members", List.of(inside.nodeName()));
-            row.put("online", List.of(inside.nodeName()));
+            ReplicaSet replicas = inside.broker().replicas();
+            row.put("members", ManagementContext.nodeNames(replicas.all()));
+            row.put("online", ManagementContext.nodeNames(replicas.inSync()));
         }
         if (type == QueueType.QUORUM) {
             int limit = queue.settings().options().deliveryLimit();

@@ -41,7 +41,8 @@ final class ResponderLogin implements LoginGate.Login<ResponderLogin.Verdict> {
 
     private Verdict judge(HttpRequest head) {
         String method = head.method().equals(HttpMethod.HEAD) ? "GET" : head.method().name();
-        var request = new Request(method, head.uri(), head.headers().copy());
+        var request =
+                new Request(method, head.uri(), head.headers().copy(), connection.relayNodeId());
         try {
             return new Verdict(
                     request,

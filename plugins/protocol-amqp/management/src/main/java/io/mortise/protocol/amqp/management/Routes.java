@@ -76,10 +76,7 @@ final class Routes {
      * @throws ApiException 404 or 405
      */
     Found find(String method, String path) {
-        String[] segments = path.replaceAll("^/+|/+$", "").split("/", -1);
-        for (int i = 0; i < segments.length; i++) {
-            segments[i] = decode(segments[i]);
-        }
+        String[] segments = segments(path);
         TreeSet<String> others = new TreeSet<>();
         for (Route route : routes) {
             Map<String, String> variables = new HashMap<>();
@@ -95,6 +92,15 @@ final class Routes {
         }
         throw new ApiException(
                 405, "method_not_allowed", method + " is not allowed here; allowed: " + others);
+    }
+
+    /** Splits a path into at least one segment, and decodes each. */
+    static String[] segments(String path) {
+        String[] segments = path.replaceAll("^/+|/+$", "").split("/", -1);
+        for (int i = 0; i < segments.length; i++) {
+            segments[i] = decode(segments[i]);
+        }
+        return segments;
     }
 
     /** Percent-decodes a path segment (RFC 3986, 2.1). Unlike in a query, a plus is not a space. */

@@ -162,7 +162,7 @@ final class Users {
         for (TenantId tenant : hosts.all()) {
             TopicPermissionRoutes.clear(hosts.of(tenant).topicPermissions(), name);
         }
-        LimitRoutes.clear(limits, Subject.USER, name);
+        limits.removeAll(Subject.USER, name);
         if (name.equals(Guest.NAME)) {
             guest.forget();
         }

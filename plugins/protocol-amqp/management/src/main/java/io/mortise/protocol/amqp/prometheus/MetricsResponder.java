@@ -47,26 +47,26 @@ final class MetricsResponder implements Responder {
         if (!request.method().equals("GET")) {
             return text(405, "only GET is allowed here");
         }
+        var scrape = new Scrape(inside, request.relayNodeId());
         return switch (uri.rawPath().replaceAll("/+$", "")) {
-            case "/metrics" -> text(200, new Scrape(inside).all(false));
-            case "/metrics/per-object" -> text(200, new Scrape(inside).all(true));
-            case "/metrics/detailed" -> detailed(uri.parameters());
+            case "/metrics" -> text(200, scrape.all(false));
+            case "/metrics/per-object" -> text(200, scrape.all(true));
+            case "/metrics/detailed" -> detailed(scrape, uri.parameters());
             default ->
                     text(404, "not found; use /metrics, /metrics/per-object or /metrics/detailed");
         };
     }
 
-    private Answer detailed(Map<String, List<String>> query) {
+    private static Answer detailed(Scrape scrape, Map<String, List<String>> query) {
         List<String> queue = query.getOrDefault("queue", List.of());
         try {
             Pattern named = queue.isEmpty() ? null : RegularExpressions.compile(queue.getFirst());
             return text(
                     200,
-                    new Scrape(inside)
-                            .detailed(
-                                    Set.copyOf(query.getOrDefault("family", List.of())),
-                                    Set.copyOf(query.getOrDefault("vhost", List.of())),
-                                    named));
+                    scrape.detailed(
+                            Set.copyOf(query.getOrDefault("family", List.of())),
+                            Set.copyOf(query.getOrDefault("vhost", List.of())),
+                            named));
         } catch (PatternSyntaxException e) {
             return text(400, "Invalid 'queue' regex: " + e.getDescription());
         }

@@ -11,6 +11,7 @@ import io.mortise.protocol.amqp.traffic.Sizes;
 import io.mortise.protocol.amqp.traffic.Traffic;
 import io.mortise.protocol.amqp.traffic.Traffic.Event;
 import io.mortise.protocol.amqp.traffic.Traffic.QueueType;
+import io.mortise.spi.broker.NodeResources;
 
 import java.util.List;
 import java.util.Locale;
@@ -47,16 +48,78 @@ final class NodeMetrics {
                         "product_name", "Mortise",
                         "product_version", ManagementContext.version()),
                 1);
-        name = PREFIX + "identity_info";
+        identity(out, endpoint, inside.nodeName());
+    }
+
+    /**
+     * Identifies another node, without the versions of its software. Dashboards count the nodes by
+     * this.
+     */
+    void passiveIdentity(Exposition out, String endpoint, String nodeName) {
+        String name = PREFIX + "build_info";
+        out.begin(name, Type.UNTYPED, "Versions");
+        out.sample(
+                name,
+                List.of("rabbitmq_version", ManagementContext.RABBITMQ, "product_name", "Mortise"),
+                1);
+        identity(out, endpoint, nodeName);
+    }
+
+    /** Writes the sample by which dashboards assign a scrape to its node and cluster. */
+    private void identity(Exposition out, String endpoint, String nodeName) {
+        String name = PREFIX + "identity_info";
         out.begin(name, Type.UNTYPED, "Node and cluster");
         out.sample(
                 name,
                 List.of(
-                        "rabbitmq_node", inside.nodeName(),
-                        "rabbitmq_cluster", inside.hosts().parameters().clusterName(),
-                        "rabbitmq_cluster_permanent_id", inside.broker().clusterId(),
-                        "rabbitmq_endpoint", endpoint),
+                        "rabbitmq_node",
+                        nodeName,
+                        "rabbitmq_cluster",
+                        inside.hosts().parameters().clusterName(),
+                        "rabbitmq_cluster_permanent_id",
+                        inside.broker().clusterId(),
+                        "rabbitmq_endpoint",
+                        endpoint),
                 1);
+    }
+
+    /** Writes the metrics of a node's process and disks. */
+    void resources(Exposition out, String prefix, Predicate<String> wanted, NodeResources node) {
+        if (wanted.test("node_coarse_metrics")) {
+            gauge(out, prefix, "process_open_fds", "Open files", node.openFiles());
+            gauge(out, prefix, "process_resident_memory_bytes", "Heap in use", node.heapBytes());
+            gauge(
+                    out,
+                    prefix,
+                    "disk_space_available_bytes",
+                    "Free bytes on the fullest disk that stores messages",
+                    ManagementContext.freeBytes(node));
+            gauge(out, prefix, "erlang_processes_used", "Threads", node.threads());
+        }
+        if (wanted.test("node_metrics")) {
+            gauge(out, prefix, "process_max_fds", "Maximum number of open files", node.maxFiles());
+            gauge(
+                    out,
+                    prefix,
+                    "resident_memory_limit_bytes",
+                    "Maximum heap size",
+                    node.maxHeapBytes());
+            gauge(
+                    out,
+                    prefix,
+                    "disk_space_available_limit_bytes",
+                    "Free bytes below which publishers are blocked",
+                    inside.settings().diskFreeLimitBytes());
+            gauge(
+                    out,
+                    prefix,
+                    "erlang_processes_limit",
+                    "Maximum number of threads",
+                    ProcessFigures.mostThreads());
+            String uptime = prefix + "erlang_uptime_seconds";
+            out.begin(uptime, Type.GAUGE, "Seconds since the process started");
+            out.sample(uptime, List.of(), node.uptimeMillis() / 1000.0);
+        }
     }
 
     /**
@@ -74,21 +137,8 @@ final class NodeMetrics {
             event(out, prefix, "queues_created", Event.QUEUE_CREATED);
             event(out, prefix, "queues_deleted", Event.QUEUE_DELETED);
         }
+        resources(out, prefix, wanted, inside.resources());
         if (wanted.test("node_coarse_metrics")) {
-            gauge(out, prefix, "process_open_fds", "Open files", ProcessFigures.openFiles());
-            gauge(
-                    out,
-                    prefix,
-                    "process_resident_memory_bytes",
-                    "Heap in use",
-                    ProcessFigures.heapBytes());
-            gauge(
-                    out,
-                    prefix,
-                    "disk_space_available_bytes",
-                    "Free bytes on the fullest disk that stores messages",
-                    inside.freeBytes());
-            gauge(out, prefix, "erlang_processes_used", "Threads", ProcessFigures.threads());
             out.begin(
                     prefix + "erlang_gc_runs_total", Type.COUNTER, "Runs of the garbage collector");
             out.sample(prefix + "erlang_gc_runs_total", List.of(), ProcessFigures.collections());
@@ -97,36 +147,9 @@ final class NodeMetrics {
             gauge(
                     out,
                     prefix,
-                    "process_max_fds",
-                    "Maximum number of open files",
-                    ProcessFigures.mostFiles());
-            gauge(
-                    out,
-                    prefix,
-                    "resident_memory_limit_bytes",
-                    "Maximum heap size",
-                    ProcessFigures.mostHeapBytes());
-            gauge(
-                    out,
-                    prefix,
-                    "disk_space_available_limit_bytes",
-                    "Free bytes below which publishers are blocked",
-                    inside.settings().diskFreeLimitBytes());
-            gauge(
-                    out,
-                    prefix,
-                    "erlang_processes_limit",
-                    "Maximum number of threads",
-                    ProcessFigures.mostThreads());
-            gauge(
-                    out,
-                    prefix,
                     "erlang_scheduler_run_queue",
                     "Tasks that wait for an event loop",
                     inside.waitingTasks());
-            String uptime = prefix + "erlang_uptime_seconds";
-            out.begin(uptime, Type.GAUGE, "Seconds since the process started");
-            out.sample(uptime, List.of(), ProcessFigures.uptimeMillis() / 1000.0);
         }
         if (wanted.test("auth_attempt_metrics")) {
             long refused = inside.counters().refusedLogins().value();

@@ -19,6 +19,8 @@ import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.Transaction;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Broker.Member;
+import io.mortise.spi.broker.NodeResources.Disk;
 import io.mortise.spi.queue.QueueCounts;
 
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,14 @@ final class Scrape {
     private final NodeMetrics node;
     private final Exposition out = new Exposition();
 
-    Scrape(ManagementContext inside) {
+    /**
+     * The passive node that is scraped, or null for this node. It reports only its process and
+     * disks, because dashboards add up the figures of all nodes.
+     */
+    private final @Nullable Member passive;
+
+    Scrape(ManagementContext inside, int relayNodeId) {
+        this.passive = inside.otherMember(relayNodeId);
         this.inside = inside;
         this.node = new NodeMetrics(inside);
     }
@@ -57,7 +66,15 @@ final class Scrape {
      *     sums
      */
     String all(boolean perObject) {
-        node.identity(out, perObject ? "per-object" : "aggregated");
+        String endpoint = perObject ? "per-object" : "aggregated";
+        if (passive != null) {
+            writePassive(passive, endpoint, PREFIX, _ -> true);
+            if (passive.resources() != null) {
+                diskAlarm(passive.resources().disks());
+            }
+            return out.toString();
+        }
+        node.identity(out, endpoint);
         List<QueueState> queues = queues(inside.hosts().all(), null);
         List<ChannelState> channels = channels();
         List<ConnectionState> connections = connections();
@@ -70,14 +87,26 @@ final class Scrape {
         total("channels", "Channels", channels.size());
         total("consumers", "Consumers", consumers);
         total("queues", "Queues", queues.size());
-        total(
-                "alarms_free_disk_space_watermark",
-                "1 if a disk alarm is in effect",
-                inside.hasAlarm() ? 1 : 0);
+        diskAlarm(inside.disks());
         long publishers =
                 channels.stream().filter(it -> it.flow().get(Step.PUBLISHED.ordinal()) > 0).count();
         node.global(out, (int) publishers, consumers);
         return out.toString();
+    }
+
+    private void writePassive(
+            Member member, String endpoint, String prefix, Predicate<String> wanted) {
+        node.passiveIdentity(out, endpoint, ManagementContext.nodeName(member.id()));
+        if (member.resources() != null) {
+            node.resources(out, prefix, wanted, member.resources());
+        }
+    }
+
+    private void diskAlarm(List<Disk> disks) {
+        total(
+                "alarms_free_disk_space_watermark",
+                "1 if a disk alarm is in effect",
+                inside.alarms(disks).isEmpty() ? 0 : 1);
     }
 
     private void total(String name, String help, int value) {
@@ -112,6 +141,10 @@ final class Scrape {
      * @param queue a pattern to find in queue names, or null for all queues
      */
     String detailed(Set<String> families, Set<String> virtualHosts, @Nullable Pattern queue) {
+        if (passive != null) {
+            writePassive(passive, "detailed", DETAILED, families::contains);
+            return out.toString();
+        }
         node.identity(out, "detailed");
         node.families(out, DETAILED, families::contains);
         List<TenantId> tenants =

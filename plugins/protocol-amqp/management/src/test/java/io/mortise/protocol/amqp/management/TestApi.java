@@ -77,7 +77,7 @@ public final class TestApi {
                         LOOP,
                         memory,
                         hosts);
-        Call call = new Call(caller, found.variables(), query, null, body.getBytes(UTF_8));
+        Call call = new Call(caller, found.variables(), query, null, body.getBytes(UTF_8), -1);
         Object said = found.handler().answer(call);
         return said instanceof Answer answer
                 ? answer.status()

@@ -45,7 +45,7 @@ class MetricsResponderTest {
     private Answer ask(String method, String uri) {
         return responder
                 .admit(
-                        new Request(method, uri, new DefaultHttpHeaders()),
+                        new Request(method, uri, new DefaultHttpHeaders(), -1),
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 50_000),
                         new EmbeddedChannel().eventLoop())
                 .answer(new byte[0]);

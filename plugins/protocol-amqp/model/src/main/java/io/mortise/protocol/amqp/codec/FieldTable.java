@@ -36,8 +36,8 @@ public final class FieldTable {
     }
 
     /**
-     * Creates a table from Java values: Boolean, Integer, Long, Double, String, byte[], Instant,
-     * List, Map or FieldTable. Null is written as void.
+     * Creates a table from Java values: Boolean, Integer, Long, Double, BigDecimal, String, byte[],
+     * Instant, List, Map or FieldTable. Null is written as void.
      */
     public static FieldTable of(Map<String, ? extends @Nullable Object> values) {
         if (values.isEmpty()) {
@@ -290,6 +290,10 @@ public final class FieldTable {
             case Integer number -> out.writeByte('I').writeInt(number);
             case Long number -> out.writeByte('l').writeLong(number);
             case Double number -> out.writeByte('d').writeDouble(number);
+            case BigDecimal number ->
+                    out.writeByte('D')
+                            .writeByte(number.scale())
+                            .writeInt(number.unscaledValue().intValueExact());
             case String text -> LongString.of(text).write(out.writeByte('S'));
             case byte[] binary -> LongString.of(binary).write(out.writeByte('x'));
             case Instant time -> out.writeByte('T').writeLong(time.getEpochSecond());

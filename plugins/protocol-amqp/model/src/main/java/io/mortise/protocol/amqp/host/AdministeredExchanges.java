@@ -29,7 +29,7 @@ public final class AdministeredExchanges implements ProtocolExchanges {
 
     @Override
     public Collection<TenantId> declaredTenants() {
-        return hosts.all();
+        return hosts.declared();
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class Policies {
 
     private record Entry(Policy policy, Pattern pattern) {
         boolean matches(String name) {
-            return pattern.matcher(name).find();
+            return RegularExpressions.find(pattern, name, false);
         }
     }
 

@@ -115,7 +115,17 @@ public final class Streams {
 
     /** The log of a queue; null while this node does not lead it. */
     public @Nullable Partition log(DeclaredQueue queue) {
-        Topic topic = topics.find(tenant, Addresses.topicOfStream(queue.name()));
+        return log(queue.name());
+    }
+
+    /** Returns true if declaring a new stream would replace a topic that has messages. */
+    public boolean wouldReplaceMessages(String queue) {
+        Partition log = log(queue);
+        return log != null && log.highWatermark() > log.logStartOffset();
+    }
+
+    private @Nullable Partition log(String queue) {
+        Topic topic = topics.find(tenant, Addresses.topicOfStream(queue));
         return topic == null ? null : topic.partition(0);
     }
 }

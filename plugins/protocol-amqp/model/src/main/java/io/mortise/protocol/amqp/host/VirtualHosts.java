@@ -6,11 +6,14 @@ import io.mortise.protocol.amqp.mapping.Addresses;
 import io.mortise.protocol.amqp.routing.Binding;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.traffic.Traffic;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -41,6 +44,7 @@ public final class VirtualHosts implements AutoCloseable {
     public static final String TAG = "management.tag.";
 
     private final ProtocolContext context;
+    private final AccessControl access;
     private final Traffic traffic;
     private final ConcurrentMap<TenantId, VirtualHost> hosts = new ConcurrentHashMap<>();
     private final DeclaredHosts declared;
@@ -53,6 +57,7 @@ public final class VirtualHosts implements AutoCloseable {
     /** Loads all stored definitions before it returns, and then follows their changes. */
     public VirtualHosts(ProtocolContext context, Traffic traffic) {
         this.context = context;
+        this.access = context.accessControl();
         this.traffic = traffic;
         this.declared = new DeclaredHosts(context.definitions());
         this.parameters = new GlobalParameters(context.definitions(), context.broker().clusterId());
@@ -98,6 +103,26 @@ public final class VirtualHosts implements AutoCloseable {
         return true;
     }
 
+    /**
+     * Blocks until a tenant's virtual host knows its stored queues.
+     *
+     * @return null if the virtual host is neither declared nor in use
+     * @throws RefusedException if that takes longer than the timeout
+     */
+    public @Nullable VirtualHost findRecovered(TenantId tenant, Duration timeout) {
+        VirtualHost host = find(tenant);
+        try {
+            if (host == null || host.keeper().awaitRecovery(timeout)) {
+                return host;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        throw new RefusedException(
+                Reason.NOT_READY,
+                "the queues of tenant '" + tenant + "' are still being loaded; try again");
+    }
+
     /** Returns the cluster-wide parameters. */
     public GlobalParameters parameters() {
         return parameters;
@@ -119,7 +144,8 @@ public final class VirtualHosts implements AutoCloseable {
 
     /**
      * Returns the principal as which a client acts in a virtual host. A client may enter its own
-     * tenant, and a user of the default tenant may enter any virtual host that a rule allows.
+     * tenant. A user of the default tenant may enter another virtual host if a rule there allows
+     * it, and that of an isolated tenant only if {@link AccessControl#enter} does too.
      *
      * @param host the client's address
      * @return null if access is denied or the virtual host does not exist
@@ -132,21 +158,39 @@ public final class VirtualHosts implements AutoCloseable {
         } else if (!client.tenant().equals(TenantId.DEFAULT) || !exists(tenant)) {
             return null;
         }
-        Principal there = new Principal(tenant, client.name(), client.anonymous());
+        Principal there = access.enter(client, host, tenant);
         boolean allowed =
-                security.allowed(there, host, Operation.DESCRIBE, ResourceType.CLUSTER, ENTRANCE);
+                there != null
+                        && security.allowed(
+                                there, host, Operation.DESCRIBE, ResourceType.CLUSTER, ENTRANCE);
         return allowed ? there : null;
     }
 
-    /** Returns true if the tenant's virtual host was declared. The default one always exists. */
+    /**
+     * Returns true if the tenant's virtual host was declared, or the tenant is isolated or the
+     * default one.
+     */
     public boolean exists(TenantId tenant) {
-        return tenant.equals(TenantId.DEFAULT) || declared.all().containsKey(tenant);
+        return tenant.equals(TenantId.DEFAULT)
+                || declared.all().containsKey(tenant)
+                || isIsolated(tenant);
+    }
+
+    /** Returns true if an operator has created the tenant through the broker's own API. */
+    public boolean isIsolated(TenantId tenant) {
+        return access.isIsolated(tenant);
+    }
+
+    /** Returns the tenants of the virtual hosts that were declared through this plugin. */
+    Set<TenantId> declared() {
+        return declared.all().keySet();
     }
 
     /** Returns the tenants of all virtual hosts, sorted by virtual host name. */
     public List<TenantId> all() {
         Set<TenantId> all = new HashSet<>(declared.all().keySet());
         all.add(TenantId.DEFAULT);
+        all.addAll(access.isolatedTenants());
         return all.stream().sorted(Comparator.comparing(VirtualHosts::name)).toList();
     }
 

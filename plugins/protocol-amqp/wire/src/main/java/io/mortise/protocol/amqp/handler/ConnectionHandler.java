@@ -199,6 +199,11 @@ final class ConnectionHandler {
         }
         connection.entered(principal);
         connection.counted(connection.loop().usage().connect(connection.userName(), name));
+        try {
+            connection.limitedBy(broker.quotas().connect(principal.tenant()));
+        } catch (RefusedException e) {
+            throw new AmqpException(ReplyCode.NOT_ALLOWED, e.refusal().message());
+        }
         open(connection, method, principal, 0);
     }
 

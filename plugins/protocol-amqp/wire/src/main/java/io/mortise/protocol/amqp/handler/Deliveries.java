@@ -61,9 +61,14 @@ class Deliveries implements QueueListener {
         return consumer;
     }
 
-    /** Returns true if the connection is writable and the channel's prefetch window has room. */
+    /**
+     * Returns true if the connection is writable and within its tenant's rate, and the channel's
+     * prefetch window has room.
+     */
     boolean hasRoom() {
-        return channel.connection().outbox().isWritable() && channel.hasRoom();
+        return channel.connection().outbox().isWritable()
+                && !channel.connection().quota().holdsDeliveries()
+                && channel.hasRoom();
     }
 
     @Override
@@ -87,14 +92,15 @@ class Deliveries implements QueueListener {
     /** Writes the message that the mapping was loaded with. */
     void send(long tag, boolean redelivered, StoredMessage message) {
         ByteBuf body = message.payload();
+        ByteBuf properties = mapping.properties();
+        long bytes = (long) properties.readableBytes() + body.readableBytes();
         channel.connection()
                 .frames()
-                .content(
-                        channel.number(),
-                        method(tag, redelivered, mapping),
-                        mapping.properties(),
-                        body);
+                .content(channel.number(), method(tag, redelivered, mapping), properties, body);
         channel.connection().memory().delivered(body.readableBytes());
+        if (channel.connection().quota().isLimited()) {
+            channel.connection().quota().delivered(bytes);
+        }
         channel.connection().loop().countDelivery();
         consumer.flow().deliver(redelivered);
         if (tracing.active()) {

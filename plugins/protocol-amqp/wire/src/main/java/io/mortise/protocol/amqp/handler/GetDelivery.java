@@ -48,6 +48,7 @@ final class GetDelivery extends Deliveries {
     @Override
     public boolean deliver(QueueDelivery delivery) {
         boolean taken = super.deliver(delivery);
+        channel().connection().quota().afterGet();
         answered();
         return taken;
     }
@@ -70,6 +71,11 @@ final class GetDelivery extends Deliveries {
     @Override
     public void closed(Refusal reason) {
         channel().gone(consumer());
+        unavailable(reason);
+    }
+
+    @Override
+    public void unavailable(Refusal reason) {
         if (asked && channel().isOpen()) {
             Steps.fail(channel(), null, Refusals.error(reason));
         }

@@ -15,6 +15,7 @@ import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.ClientConnection.State;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.Security;
@@ -146,8 +147,8 @@ final class LoginHandler {
     }
 
     /**
-     * Authenticates a client by its certificate, like RabbitMQ's rabbitmq_auth_mechanism_ssl. The
-     * user name is the certificate's subject in RFC 4514 format.
+     * Authenticates a client by its certificate, like RabbitMQ's rabbitmq_auth_mechanism_ssl.
+     * Unless the listener has {@code tls.login}, the user name is the subject in RFC 4514 format.
      */
     private void external(ClientConnection connection, ConnectionStartOk method) {
         X509Certificate certificate = connection.certificate();
@@ -157,9 +158,7 @@ final class LoginHandler {
         }
         String name = certificate.getSubjectX500Principal().getName(X500Principal.RFC2253);
         connection.pause(ClientConnection.WORKING);
-        security.identify(
-                name,
-                connection.loop().executor(),
+        Security.AuthenticationCallback callback =
                 (admission, refusal) ->
                         connection.resume(
                                 () ->
@@ -168,7 +167,14 @@ final class LoginHandler {
                                                 new Login(name, null),
                                                 method,
                                                 admission,
-                                                refusal)));
+                                                refusal));
+        CertificateLogin login = connection.connection().certificateLogin();
+        if (login == null) {
+            security.identify(name, connection.loop().executor(), callback);
+        } else {
+            Credentials client = credentials(connection, Login.NONE);
+            security.identify(login, client, connection.loop().executor(), callback);
+        }
     }
 
     /**

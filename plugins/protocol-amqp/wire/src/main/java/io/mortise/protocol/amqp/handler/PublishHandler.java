@@ -20,6 +20,7 @@ import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
 import io.mortise.protocol.amqp.session.Transaction;
 import io.mortise.protocol.amqp.traffic.Flow.Step;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.runtime.Clock;
@@ -69,6 +70,9 @@ final class PublishHandler {
             check(channel.connection(), method, sent);
             BasicProperties properties = withReplyQueue(channel, sent);
             Targets targets = targets(channel.connection(), method, properties).admitted();
+            if (channel.connection().quota().isLimited() && !admit(channel, method, sent, body)) {
+                return;
+            }
             channel.connection().loop().countPublish();
             channel.flow().published(body.readableBytes(), channel.confirms().isSelected());
             channel.connection().gate().published();
@@ -98,6 +102,28 @@ final class PublishHandler {
             body.release();
             channel.incoming().release();
         }
+    }
+
+    /**
+     * Charges a message to the tenant's rate, and refuses it if the tenant's storage is full: with
+     * basic.nack if the client uses confirms, and otherwise by closing the channel.
+     */
+    private static boolean admit(
+            ClientChannel channel, BasicPublish method, BasicProperties properties, ByteBuf body) {
+        long bytes =
+                (long) method.exchange().length()
+                        + method.routingKey().length()
+                        + properties.asBuffer().readableBytes()
+                        + body.readableBytes();
+        Refusal refusal = channel.connection().quota().published(bytes);
+        if (refusal == null) {
+            return true;
+        }
+        if (!channel.confirms().isSelected()) {
+            throw new AmqpException(ReplyCode.PRECONDITION_FAILED, refusal.message());
+        }
+        channel.confirms().complete(channel.confirms().number(), false);
+        return false;
     }
 
     /** Keeps a message's memory until every copy of it is in the log or refused. */

@@ -24,7 +24,7 @@ final class Steps {
     /**
      * Pauses reading from the connection until a stage completes, then continues with its result.
      *
-     * @param stage completes on the connection's event loop
+     * @param stage may complete on any thread
      * @param next not called if the channel was closed in the meantime
      */
     static <T> void then(
@@ -32,13 +32,20 @@ final class Steps {
         ClientConnection connection = channel.connection();
         connection.pause(ClientConnection.WORKING);
         stage.whenComplete(
-                (result, failure) ->
-                        connection.resume(
-                                () -> {
-                                    if (channel.isOpen()) {
-                                        resume(channel, cause, result, failure, next);
-                                    }
-                                }));
+                (result, failure) -> {
+                    Runnable step =
+                            () -> {
+                                if (channel.isOpen()) {
+                                    resume(channel, cause, result, failure, next);
+                                }
+                            };
+                    var loop = connection.loop().executor();
+                    if (loop.inEventLoop()) {
+                        connection.resume(step);
+                    } else {
+                        loop.execute(() -> connection.resume(step));
+                    }
+                });
     }
 
     private static <T> void resume(

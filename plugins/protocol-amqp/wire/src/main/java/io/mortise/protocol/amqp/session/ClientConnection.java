@@ -12,6 +12,7 @@ import io.mortise.protocol.amqp.codec.method.ConnectionCloseOk;
 import io.mortise.protocol.amqp.codec.method.Method;
 import io.mortise.protocol.amqp.traffic.Traffic.Event;
 import io.mortise.spi.Registration;
+import io.mortise.spi.broker.ClientQuota;
 import io.mortise.spi.broker.Publisher;
 import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.protocol.Connection;
@@ -37,6 +38,9 @@ public final class ClientConnection extends OpenConnection {
     /** The pause reason while a message waits for memory. */
     static final int RESERVING = 8;
 
+    /** The pause reason after a basic.get that has overdrawn the tenant's consume rate. */
+    static final int GETTING = 16;
+
     private static final int CLOSE_SECONDS = 10;
 
     /** The seconds that a client has to read the close reason if its reply cannot be decoded. */
@@ -59,6 +63,7 @@ public final class ClientConnection extends OpenConnection {
     private final long connectedAtMillis;
     private @Nullable Publisher publisher;
     private @Nullable Registration seat;
+    private ConnectionQuota quota;
     private String virtualHost = "";
     private int maxChannels;
     private int maxFrameBytes = AmqpSettings.MIN_FRAME_BYTES;
@@ -94,6 +99,7 @@ public final class ClientConnection extends OpenConnection {
         this.connectedAtMillis = loop.clock().wallMillis();
         this.frames = new FrameWriter(outbox());
         this.memory = new ConnectionMemory(this, loop.usage().memory(), loop.usage().overdraft());
+        this.quota = new ConnectionQuota(this, ClientQuota.NONE);
         loop.add(this);
         loop.wheel().schedule(this, loop.wheel().now() + ConnectionLoop.TICKS_PER_SECOND);
     }
@@ -136,7 +142,7 @@ public final class ClientConnection extends OpenConnection {
 
     /** Returns true if frames may be processed now. */
     public boolean accepts() {
-        return state != State.CLOSED && !isPausedFor(WORKING | RESERVING);
+        return state != State.CLOSED && !isPausedFor(WORKING | RESERVING | GETTING);
     }
 
     /** Returns the gate that applies backpressure to publishing. */
@@ -309,6 +315,15 @@ public final class ClientConnection extends OpenConnection {
         seat = counted;
     }
 
+    /** Stores the quota that counts this connection against its tenant's until it closes. */
+    public void limitedBy(ClientQuota counted) {
+        quota = new ConnectionQuota(this, counted);
+    }
+
+    public ConnectionQuota quota() {
+        return quota;
+    }
+
     /** Sets the principal that the client acts as in the requested virtual host. */
     public void entered(Principal known) {
         principal = known;
@@ -442,7 +457,7 @@ public final class ClientConnection extends OpenConnection {
         frames.method(0, close);
         state = State.CLOSING;
         events.ended();
-        unpause(WORKING | RESERVING);
+        unpause(WORKING | RESERVING | GETTING);
     }
 
     /** Shortens the close timeout, because further input can no longer be split into frames. */
@@ -506,6 +521,7 @@ public final class ClientConnection extends OpenConnection {
             publisher.close();
             publisher = null;
         }
+        quota.close();
         if (seat != null) {
             seat.close();
             seat = null;

@@ -104,6 +104,15 @@ public final class Limits implements AutoCloseable {
                 value < 0 ? null : Integer.toString(value));
     }
 
+    /** Removes all limits of a virtual host or user. Blocks. */
+    public void removeAll(Subject whose, String name) {
+        for (What what : What.values()) {
+            while (find(whose, what, name, -1) >= 0) {
+                set(whose, what, name, -1).toCompletableFuture().join();
+            }
+        }
+    }
+
     @Override
     public void close() {
         changes.close();

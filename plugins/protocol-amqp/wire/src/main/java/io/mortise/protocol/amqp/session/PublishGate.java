@@ -14,6 +14,7 @@ public final class PublishGate {
     private static final String CAPABILITY = "connection.blocked";
     private static final String LOW_ON_MEMORY = "low on memory";
     private static final String LOW_ON_DISK = "low on disk";
+    private static final String OVER_QUOTA = "over the publish quota of the virtual host";
 
     /** The delay before connection.blocked is sent, so that short bursts are not reported. */
     private static final int PATIENCE_SECONDS = 2;
@@ -23,6 +24,8 @@ public final class PublishGate {
     private boolean full;
     private boolean reserving;
     private boolean lowOnDisk;
+    private boolean overQuota;
+    private int secondsOverQuota;
     private boolean told;
     private int secondsFull;
 
@@ -57,6 +60,18 @@ public final class PublishGate {
         sendBlocked(LOW_ON_DISK);
     }
 
+    /** Pauses reading until the tenant's publish rate has covered the client's messages. */
+    void waitForQuota() {
+        overQuota = true;
+        secondsOverQuota = 0;
+        connection.pause(ClientConnection.PUBLISHING);
+    }
+
+    void quotaAvailable() {
+        overQuota = false;
+        open();
+    }
+
     /** Called when the publisher accepts messages again. */
     public void publishable() {
         full = false;
@@ -83,15 +98,18 @@ public final class PublishGate {
         open();
     }
 
-    /** Called once a second, to report a lasting memory shortage to the client. */
+    /** Called once a second, to report a lasting pause to the client. */
     void tick() {
         if ((full || reserving) && ++secondsFull == PATIENCE_SECONDS) {
             sendBlocked(LOW_ON_MEMORY);
         }
+        if (overQuota && ++secondsOverQuota == PATIENCE_SECONDS) {
+            sendBlocked(OVER_QUOTA);
+        }
     }
 
     private void open() {
-        if (full || reserving || lowOnDisk) {
+        if (full || reserving || lowOnDisk || overQuota) {
             return;
         }
         if (told && connection.isOpen()) {

@@ -1,0 +1,386 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.admin.Administration;
+import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Dispatches administrative requests to their handlers, and converts exceptions to error responses.
+ * Thread-safe.
+ */
+public final class AdminRouter implements Administration {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminRouter.class);
+    private static final String ROOT = "/api/v1";
+    private static final int MAX_AT_ONCE = 64;
+
+    /**
+     * The limit for requests that need a share of {@link WorkingMemory}. They are counted
+     * separately, so that they cannot crowd out other requests.
+     */
+    private static final int MAX_MEMORY_LIMITED_REQUESTS = 256;
+
+    /**
+     * The paths that can be followed as events. Their responses have a {@code next}, which the next
+     * request passes as {@code from}.
+     */
+    private static final List<String> FOLLOWED =
+            List.of(ROOT + "/messages", ROOT + "/statistics", ROOT + "/audit");
+
+    private record Route(String method, String[] pattern, Right right, AdminHandler handler) {}
+
+    private final Scheduler scheduler;
+    private final AdminLogins logins;
+    private final RequestAudit audit;
+    private final BrokerSecurity security;
+    private final Supplier<Health> health;
+    private final Supplier<String> metrics;
+    private final List<Route> routes = new CopyOnWriteArrayList<>();
+    private final List<AdminResource> resources = new CopyOnWriteArrayList<>();
+    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicInteger takingTurns = new AtomicInteger();
+    private final WorkingMemory memory = new WorkingMemory();
+    private volatile @Nullable String role;
+
+    /**
+     * Creates a router with the routes for health, logins, the audit log and the OpenAPI document.
+     *
+     * @param security authorizes all callers except the owner
+     * @param metrics supplies the metrics in Prometheus' text format
+     */
+    public AdminRouter(
+            Scheduler scheduler,
+            AdminLogins logins,
+            RequestAudit audit,
+            BrokerSecurity security,
+            Supplier<Health> health,
+            Supplier<String> metrics) {
+        this.scheduler = scheduler;
+        this.logins = logins;
+        this.audit = audit;
+        this.security = security;
+        this.health = health;
+        this.metrics = metrics;
+        route("GET", "/health", Right.CHECKED_BY_HANDLER, call -> healthFor(call.rights()));
+        route("GET", "/openapi.json", Right.CHECKED_BY_HANDLER, _ -> OpenApiDocument.read());
+        logins.addRoutes(this);
+        audit.addRoutes(this);
+    }
+
+    /**
+     * Adds a route.
+     *
+     * @param pattern the path below {@code /api/v1}, in which {@code {name}} is a variable segment,
+     *     as in {@code /topics/{name}}
+     */
+    public Registration route(String method, String pattern, Right right, AdminHandler handler) {
+        Route route = new Route(method, (ROOT + pattern).split("/", -1), right, handler);
+        routes.add(route);
+        return () -> routes.remove(route);
+    }
+
+    /** Adds a resource that does its own routing. Resources take precedence over routes. */
+    public Registration mount(AdminResource resource) {
+        resources.add(resource);
+        return () -> resources.remove(resource);
+    }
+
+    /** Returns all operations as method and pattern, such as {@code GET /api/v1/topics/{name}}. */
+    public List<String> operations() {
+        List<String> all = new ArrayList<>(List.of("POST " + AdminLogins.PATH));
+        routes.forEach(route -> all.add(route.method + " " + String.join("/", route.pattern)));
+        resources.forEach(resource -> all.addAll(resource.operations()));
+        return all;
+    }
+
+    @Override
+    public CompletionStage<Response> handle(Request request) {
+        return handle(Caller.OWNER, request);
+    }
+
+    @Override
+    public CompletionStage<Response> handle(Caller caller, Request request) {
+        if (request.method().equals("GET") && request.path().equals(ROOT + "/health")) {
+            // It never blocks, and must answer while other requests occupy every slot and thread.
+            return CompletableFuture.completedFuture(AdminJson.ok(healthFor(rights(caller))));
+        }
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        WorkingMemory.Share share = memory.shareOf(request);
+        AtomicInteger count = share == null ? running : takingTurns;
+        int limit = share == null ? MAX_AT_ONCE : MAX_MEMORY_LIMITED_REQUESTS;
+        if (count.incrementAndGet() > limit) {
+            count.decrementAndGet();
+            answer.complete(
+                    refused(
+                            Reason.BUSY,
+                            limit
+                                    + " administrative requests are already running; try again"
+                                    + " later"));
+        } else {
+            scheduler.execute(
+                    () -> {
+                        Response response;
+                        try {
+                            response = run(caller, request, share);
+                        } finally {
+                            count.decrementAndGet();
+                        }
+                        answer.complete(recorded(caller, request, response));
+                    });
+        }
+        return answer;
+    }
+
+    @Override
+    public CompletionStage<Response> logIn(byte[] body, InetSocketAddress remote) {
+        var request = new Request("POST", AdminLogins.PATH, Map.of(), null, body);
+        try {
+            return logins.logIn(request, remote)
+                    .thenApplyAsync(
+                            it -> recorded(it.caller(), request, it.response()),
+                            scheduler::execute);
+        } catch (RefusedException e) {
+            return CompletableFuture.completedFuture(AdminJson.refused(e.refusal()));
+        }
+    }
+
+    @Override
+    public @Nullable Caller session(byte[] token, String host) {
+        return logins.session(token, host);
+    }
+
+    @Override
+    public CompletionStage<Event> follow(Caller caller, Request request, @Nullable String after) {
+        if (!request.method().equals("GET") || !FOLLOWED.contains(request.path())) {
+            Response refusal =
+                    refused(
+                            Reason.UNSUPPORTED,
+                            "events are available only for GET requests to " + FOLLOWED);
+            return CompletableFuture.completedFuture(new Event(refusal, null));
+        }
+        Map<String, String> query = new HashMap<>(request.query());
+        if (after != null) {
+            query.remove("seconds"); // These two apply only to the first response.
+            query.remove("before");
+            query.put("from", after);
+        }
+        return handle(caller, new Request("GET", request.path(), query, null, request.body()))
+                .thenApply(it -> new Event(it, AdminJson.member(it.body(), "next")));
+    }
+
+    /**
+     * Writes a request to the audit log if it is of an audited kind. Blocks.
+     *
+     * @return the given response
+     */
+    public Response recorded(Caller caller, Request request, Response response) {
+        try {
+            audit.record(caller, request, response);
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "Cannot write the request {} {} to the audit log.",
+                    request.method(),
+                    request.path(),
+                    e);
+        }
+        return response;
+    }
+
+    /** Returns the audit log, for changes that are not made through this router. */
+    public Audit audit() {
+        return audit.log().forPlugins(scheduler::execute);
+    }
+
+    /** Returns the rights of a caller. */
+    public CallerRights rights(Caller caller) {
+        return new CallerRights(security, caller);
+    }
+
+    private Response run(Caller caller, Request request, WorkingMemory.@Nullable Share share) {
+        if (share != null) {
+            share.acquire();
+        }
+        try {
+            return dispatch(
+                    rights(caller), request, share == null ? Runnable::run : share::lendDuring);
+        } catch (RefusedException e) {
+            return AdminJson.refused(e.refusal());
+        } catch (CompletionException e) {
+            return e.getCause() instanceof RefusedException refused
+                    ? AdminJson.refused(refused.refusal())
+                    : bug(request, e);
+        } catch (Exception e) {
+            return bug(request, e);
+        } finally {
+            if (share != null) {
+                share.release();
+            }
+        }
+    }
+
+    private static Response bug(Request request, Exception e) {
+        LOG.error("The request {} {} failed.", request.method(), request.path(), e);
+        return refused(Reason.INTERNAL_ERROR, "the request failed; see the broker's log");
+    }
+
+    private Response dispatch(CallerRights rights, Request request, Consumer<Runnable> idle)
+            throws Exception {
+        for (AdminResource resource : resources) {
+            if (resource.owns(request.path())) {
+                return resource.handle(rights, request);
+            }
+        }
+        String[] path = request.path().split("/", -1);
+        boolean known = false;
+        for (Route route : routes) {
+            Map<String, String> variables = match(route.pattern, path);
+            if (variables != null && route.method.equals(request.method())) {
+                AdminCall call = new AdminCall(request, rights, variables, idle);
+                if (rights.isConfined()) {
+                    rights.requireNotForeign(call.tenant());
+                }
+                route.right.check(call);
+                return AdminJson.ok(route.handler.handle(call));
+            }
+            known |= variables != null;
+        }
+        throw new RefusedException(
+                Reason.UNKNOWN_RESOURCE,
+                known
+                        ? request.path() + " does not support " + request.method()
+                        : "there is nothing at " + request.path());
+    }
+
+    private static @Nullable Map<String, String> match(String[] pattern, String[] path) {
+        if (pattern.length != path.length) {
+            return null;
+        }
+        Map<String, String> variables = new HashMap<>();
+        for (int i = 0; i < path.length; i++) {
+            if (pattern[i].startsWith("{")) {
+                if (path[i].isEmpty()) {
+                    return null;
+                }
+                variables.put(pattern[i].substring(1, pattern[i].length() - 1), decoded(path[i]));
+            } else if (!pattern[i].equals(path[i])) {
+                return null;
+            }
+        }
+        return variables;
+    }
+
+    /**
+     * Percent-decodes a path segment (RFC 3986, section 2.1) and keeps plus signs. Browsers remove
+     * the segments {@code .} and {@code ..} however they are escaped, so {@code =.} and {@code =..}
+     * stand for them.
+     */
+    private static String decoded(String segment) {
+        if (segment.equals("=.") || segment.equals("=..")) {
+            return segment.substring(1);
+        }
+        try {
+            return segment.indexOf('%') < 0
+                    ? segment
+                    : URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException asItIs) {
+            return segment;
+        }
+    }
+
+    private static Response refused(Reason reason, String message) {
+        return AdminJson.refused(new Refusal(reason, message));
+    }
+
+    @Override
+    public boolean authorized(byte[] shown) {
+        return logins.isAdminToken(shown);
+    }
+
+    @Override
+    public boolean authorized(byte[] shown, Connection connection) {
+        return authorized(shown) || AdminLogins.isRelayingNodesToken(shown, connection);
+    }
+
+    /** Makes {@link #role} report that this is the active node of a cluster. */
+    public void markActiveMember() {
+        role = "active";
+    }
+
+    /** Returns true, because only a single node and an active one have this router. */
+    @Override
+    public boolean isInSync() {
+        return true;
+    }
+
+    @Override
+    public boolean awaitsFounder() {
+        return false;
+    }
+
+    @Override
+    public @Nullable String role() {
+        return role;
+    }
+
+    @Override
+    public Health health() {
+        return health.get();
+    }
+
+    @Override
+    public Health publicHealth() {
+        return PublicHealth.of(health());
+    }
+
+    private Health healthFor(CallerRights rights) {
+        boolean operator =
+                rights.allow(
+                        TenantId.DEFAULT,
+                        Operation.DESCRIBE,
+                        ResourceType.CLUSTER,
+                        CallerRights.BROKER);
+        return operator ? health() : publicHealth();
+    }
+
+    @Override
+    public String metrics() {
+        return metrics.get();
+    }
+
+    @Override
+    public Response metrics(Caller caller) {
+        Refusal refusal = rights(caller).onBroker(Operation.DESCRIBE);
+        return refusal == null
+                ? new Response(200, metrics().getBytes(StandardCharsets.UTF_8))
+                : AdminJson.refused(refusal);
+    }
+}

@@ -1,0 +1,132 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.queue.NamedQueue;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.queue.WaitingMessages;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.ProtocolQueues;
+import io.mortise.spi.protocol.ProtocolQueues.Death;
+import io.mortise.spi.protocol.ProtocolQueues.Description;
+import io.mortise.spi.queue.QueueCounts;
+import io.mortise.spi.queue.QueueSpec;
+import io.mortise.spi.queue.TopicQueue;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A queue together with its description by the protocol that declared it.
+ *
+ * @param protocol null if that protocol is not running or does not describe queues
+ */
+record AdministeredQueue(
+        NamedQueue queue, @Nullable ProtocolQueues protocol, Description description) {
+    /**
+     * Returns the queue in the request's path, or refuses if the caller may not perform the
+     * operation on it.
+     */
+    static AdministeredQueue of(
+            AdminCall call, Operation operation, QueueRegistry queues, RunningProtocols protocols) {
+        String name = call.variable("name");
+        NamedQueue queue = isInternal(name) ? null : queues.find(call.tenant(), name);
+        if (queue == null) {
+            call.require(operation, ResourceType.QUEUE, name);
+            throw new RefusedException(Reason.UNKNOWN_RESOURCE, "there is no queue '" + name + "'");
+        }
+        AdministeredQueue found = described(queue, protocols);
+        call.require(operation, ResourceType.QUEUE, found.description.name());
+        return found;
+    }
+
+    /** Returns the declared queues and the shared subscriptions of a tenant. */
+    static List<NamedQueue> all(QueueRegistry queues, TenantId tenant) {
+        return queues.every().stream()
+                .filter(it -> it.spec().tenant().equals(tenant))
+                .filter(it -> !(it instanceof TopicQueue) && !isInternal(it.spec().name()))
+                .toList();
+    }
+
+    /** Returns true for the queue of an MQTT shared subscription, which is named as its filter. */
+    static boolean isShared(String name) {
+        return name.startsWith("$share/");
+    }
+
+    private static boolean isInternal(String name) {
+        return name.startsWith("$") && !isShared(name);
+    }
+
+    /** Returns true if the topic is the log of that stream. */
+    static boolean isStreamOver(NamedQueue queue, Topic topic, RunningProtocols protocols) {
+        return topic.name().equals(protocols.topicOfQueue(topic.tenant(), queue.spec().name()));
+    }
+
+    /** Returns the counts of a queue, or null if it has been deleted. Blocks. */
+    static @Nullable QueueCounts counts(NamedQueue queue) {
+        return unlessDeleted(queue.knownCounts(Runnable::run));
+    }
+
+    /** Returns how many messages of a queue are in a topic. Blocks. */
+    static long pendingIn(NamedQueue queue, Topic topic) {
+        return Objects.requireNonNullElse(unlessDeleted(queue.pendingIn(topic, Runnable::run)), 0L);
+    }
+
+    private static <T> @Nullable T unlessDeleted(CompletionStage<T> answer) {
+        try {
+            return answer.toCompletableFuture().join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof RefusedException refused
+                    && refused.refusal().reason() == Reason.UNKNOWN_RESOURCE) {
+                return null;
+            }
+            throw failed;
+        }
+    }
+
+    private static AdministeredQueue described(NamedQueue queue, RunningProtocols protocols) {
+        QueueSpec spec = queue.spec();
+        if (isShared(spec.name())) {
+            return new AdministeredQueue(
+                    queue,
+                    null,
+                    new Description(spec.name(), Map.of("type", "MQTT shared subscription")));
+        }
+        for (ProtocolQueues protocol : protocols.with(ProtocolQueues.class).values()) {
+            Description description = protocol.describeQueue(spec.tenant(), spec.name());
+            if (description != null) {
+                return new AdministeredQueue(queue, protocol, description);
+            }
+        }
+        return new AdministeredQueue(queue, null, new Description(spec.name(), Map.of()));
+    }
+
+    boolean isShared() {
+        return isShared(queue.spec().name());
+    }
+
+    /** Returns the messages that are waiting in the queue now. Blocks. */
+    WaitingMessages waiting() {
+        return queue.waiting(Runnable::run).toCompletableFuture().join();
+    }
+
+    /**
+     * Returns why and where a message was dead-lettered. Returns null if it is not a dead letter,
+     * or if it is back in the queue that dead-lettered it.
+     */
+    @Nullable Death deathOf(StoredMessage message) {
+        Death death = protocol == null ? null : protocol.deathOf(message);
+        return death == null || death.queue().equals(description.name()) ? null : death;
+    }
+}

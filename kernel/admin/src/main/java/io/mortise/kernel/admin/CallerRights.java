@@ -1,0 +1,191 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.admin.Administration.Caller;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+
+/**
+ * The rights of a request's caller, under the same access rules that apply to clients. Thread-safe.
+ */
+public final class CallerRights {
+    /** The name of the CLUSTER resource that stands for the broker as a whole. */
+    static final String BROKER = "broker";
+
+    private final BrokerSecurity security;
+    private final Caller caller;
+
+    CallerRights(BrokerSecurity security, Caller caller) {
+        this.security = security;
+        this.caller = caller;
+    }
+
+    /**
+     * Returns true if the rules allow the operation. While there is neither a user nor a rule,
+     * clients may do everything, but only the owner may administer the broker.
+     *
+     * @param tenant the resource's tenant; plugins, connectors and the broker itself have none, and
+     *     are checked in the default tenant
+     */
+    public boolean allow(TenantId tenant, Operation operation, ResourceType type, String name) {
+        return allow(in(hasTenant(type) ? tenant : TenantId.DEFAULT), operation, type, name)
+                || (type == ResourceType.USER && administersUsersOf(tenant));
+    }
+
+    /**
+     * Returns true for the broker's administrators in an isolated tenant, so that they can appoint
+     * its first administrator.
+     */
+    private boolean administersUsersOf(TenantId tenant) {
+        return security.tenants().isIsolated(tenant)
+                && allow(in(TenantId.DEFAULT), Operation.ALTER, ResourceType.USER, "*");
+    }
+
+    private boolean allow(
+            @Nullable Principal principal, Operation operation, ResourceType type, String name) {
+        return principal != null
+                && (principal.isBroker() || !security.isOpen())
+                && security.allowed(principal, caller.host(), operation, type, name);
+    }
+
+    /** Returns null if the rules allow the operation. Otherwise logs and returns the refusal. */
+    public @Nullable Refusal refusal(
+            TenantId tenant, Operation operation, ResourceType type, String name) {
+        if (allow(tenant, operation, type, name)) {
+            return null;
+        }
+        if (operation == Operation.WRITE
+                && type == ResourceType.TOPIC
+                && TopicNames.isClientEvents(name)) {
+            return new Refusal(
+                    Reason.NOT_AUTHORIZED, "only the broker writes to " + TopicNames.CLIENT_EVENTS);
+        }
+        if (isConfined() && !hasTenant(type)) {
+            security.refused(caller.principal(), caller.host(), operation, type, name);
+            return new Refusal(
+                    Reason.NOT_AUTHORIZED,
+                    "the request concerns the whole broker, and needs a user of the tenant"
+                            + " 'default'");
+        }
+        if (!isConfined() && hasTenant(type) && in(tenant) == null) {
+            return refuse(Operation.READ, ResourceType.USER, "@" + tenant);
+        }
+        return refuse(operation, type, name);
+    }
+
+    private Refusal refuse(Operation operation, ResourceType type, String name) {
+        security.refused(caller.principal(), caller.host(), operation, type, name);
+        return new Refusal(
+                Reason.NOT_AUTHORIZED,
+                "user '%s' needs the right to %s the %s '%s' (mortise acl add)"
+                        .formatted(
+                                caller.principal().name(),
+                                operation.name().toLowerCase(Locale.ROOT),
+                                type.name().toLowerCase(Locale.ROOT),
+                                name));
+    }
+
+    /** Like {@link #refusal}, for an operation on the broker as a whole. */
+    public @Nullable Refusal onBroker(Operation operation) {
+        return refusal(TenantId.DEFAULT, operation, ResourceType.CLUSTER, BROKER);
+    }
+
+    /** Refuses the request if the rules do not allow it. */
+    void require(TenantId tenant, Operation operation, ResourceType type, String name) {
+        Refusal refusal = refusal(tenant, operation, type, name);
+        if (refusal != null) {
+            throw new RefusedException(refusal);
+        }
+    }
+
+    /** Like {@link #require}, for every topic with the prefix, including future ones. */
+    void requireOnTopics(TenantId tenant, Operation operation, String prefix) {
+        require(tenant, operation, ResourceType.TOPIC, prefix + "*");
+        Principal principal = in(tenant);
+        if (principal == null
+                || !security.allowedOnTopics(principal, caller.host(), operation, prefix)) {
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "user '%s' may not %s every topic of '%s*': name the topics one by one"
+                            .formatted(
+                                    caller.principal().name(),
+                                    operation.name().toLowerCase(Locale.ROOT),
+                                    prefix));
+        }
+    }
+
+    /**
+     * Returns true if the caller may perform an operation on the clients, sessions and policies of
+     * a tenant. The broker's operators may in every tenant, and a tenant's own users by its rules.
+     *
+     * @param name the name of a CLUSTER resource
+     */
+    boolean allowInTenant(TenantId tenant, Operation operation, String name) {
+        return isConfined()
+                ? tenant.equals(ownTenant())
+                        && allow(caller.principal(), operation, ResourceType.CLUSTER, name)
+                : allow(TenantId.DEFAULT, operation, ResourceType.CLUSTER, name);
+    }
+
+    /** Like {@link #require}, for {@link #allowInTenant}. */
+    void requireInTenant(TenantId tenant, Operation operation, String name) {
+        if (!allowInTenant(tenant, operation, name)) {
+            throw new RefusedException(refuse(operation, ResourceType.CLUSTER, name));
+        }
+    }
+
+    /** Returns the caller's principal in a tenant, or null if it may not enter the tenant. */
+    @Nullable Principal in(TenantId tenant) {
+        return security.enter(caller.principal(), caller.host(), tenant);
+    }
+
+    /** Returns the tenant to which the caller belongs. */
+    TenantId ownTenant() {
+        return caller.principal().tenant();
+    }
+
+    /** Returns true if the caller is a user of a tenant other than the default one. */
+    boolean isConfined() {
+        return !ownTenant().equals(TenantId.DEFAULT);
+    }
+
+    /**
+     * Refuses the request if the caller is confined to another tenant, whether or not this one
+     * exists.
+     */
+    void requireNotForeign(TenantId tenant) {
+        if (isConfined() && !tenant.equals(ownTenant())) {
+            throw new RefusedException(
+                    Reason.NOT_AUTHORIZED,
+                    "user '%s' can only use its own tenant '%s'"
+                            .formatted(caller.principal().name(), ownTenant()));
+        }
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    String host() {
+        return caller.host();
+    }
+
+    private static boolean hasTenant(ResourceType type) {
+        return switch (type) {
+            case PLUGIN, CONNECTOR, CLUSTER -> false;
+            case TOPIC, GROUP, TRANSACTION, QUEUE, EXCHANGE, USER -> true;
+        };
+    }
+}

@@ -1,0 +1,163 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.delivery.lookup.MessageBrowser;
+import io.mortise.kernel.queue.NamedQueue;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
+import io.mortise.spi.queue.QueueCounts;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * {@code /queues}: lists queues with their messages and consumers, replays dead letters, and purges
+ * queues.
+ */
+public final class QueueRoutes {
+    private final QueueRegistry queues;
+    private final Topics topics;
+    private final MessageBrowser browser;
+    private final RunningProtocols protocols;
+
+    /**
+     * The queues being replayed. Two concurrent replays of a queue would send every message twice.
+     */
+    private final Set<NamedQueue> replaying = ConcurrentHashMap.newKeySet();
+
+    private QueueRoutes(
+            QueueRegistry queues,
+            Topics topics,
+            MessageBrowser browser,
+            RunningProtocols protocols) {
+        this.queues = queues;
+        this.topics = topics;
+        this.browser = browser;
+        this.protocols = protocols;
+    }
+
+    /** Adds the routes. */
+    public static void add(
+            AdminRouter router,
+            QueueRegistry queues,
+            Topics topics,
+            MessageBrowser browser,
+            RunningProtocols protocols) {
+        var routes = new QueueRoutes(queues, topics, browser, protocols);
+        Right judged = Right.CHECKED_BY_HANDLER;
+        router.route("GET", "/queues", judged, routes::list);
+        router.route("GET", "/queues/{name}", judged, routes::details);
+        router.route("GET", "/queues/{name}/messages", judged, routes::messages);
+        router.route("POST", "/queues/{name}/replay", judged, routes::replay);
+        router.route("POST", "/queues/{name}/purge", judged, routes::purge);
+    }
+
+    private AdministeredQueue queue(AdminCall call, Operation operation) {
+        return AdministeredQueue.of(call, operation, queues, protocols);
+    }
+
+    private Object details(AdminCall call) {
+        AdministeredQueue found = queue(call, Operation.DESCRIBE);
+        NamedQueue queue = found.queue();
+        Map<String, Object> row =
+                row(queue, queue.knownCounts(Runnable::run).toCompletableFuture().join());
+        row.put("filters", queue.filters().stream().map(it -> it.addresses().text()).toList());
+        row.put("details", found.description().details());
+        return row;
+    }
+
+    private Object messages(AdminCall call) {
+        return Map.of(
+                "messages",
+                new QueuePreview(call, queue(call, Operation.DESCRIBE), browser).rows());
+    }
+
+    private Object replay(AdminCall call) {
+        AdministeredQueue source = queue(call, Operation.READ);
+        if (source.isShared()) {
+            throw AdminCall.invalid("a shared subscription has no dead letters to replay");
+        }
+        long limit = call.optionalBody("limit").number("limit", Long.MAX_VALUE);
+        if (limit < 1) {
+            throw AdminCall.invalid("'limit' must be 1 or more; omit it to replay all messages");
+        }
+        if (!replaying.add(source.queue())) {
+            throw new RefusedException(
+                    Reason.IN_USE,
+                    "queue '" + call.variable("name") + "' is being replayed already");
+        }
+        try {
+            return new DeadLetterReplay(call, source, browser).run(limit);
+        } finally {
+            replaying.remove(source.queue());
+        }
+    }
+
+    /**
+     * Purges a queue. Requires only the right to read, as in AMQP, because a consumer could remove
+     * all messages too.
+     */
+    private Object purge(AdminCall call) {
+        AdministeredQueue found = queue(call, Operation.READ);
+        if (found.isShared()) {
+            Right.toEndClients().check(call); // The messages belong to the sessions in the group.
+        }
+        NamedQueue queue = found.queue();
+        call.optionalBody();
+        return Map.of("purged", queue.purge(Runnable::run).toCompletableFuture().join());
+    }
+
+    private Object list(AdminCall call) {
+        Page<NamedQueue> page = Page.of(call);
+        for (NamedQueue queue : AdministeredQueue.all(queues, call.tenant())) {
+            String name = queue.spec().name();
+            if (page.wants(name)
+                    && page.matches(name)
+                    && call.allows(Operation.DESCRIBE, ResourceType.QUEUE, name)) {
+                page.offer(name, queue);
+            }
+        }
+        return page.answer("queues", this::row);
+    }
+
+    private @Nullable Object row(NamedQueue queue) {
+        QueueCounts counts = AdministeredQueue.counts(queue);
+        return counts == null ? null : row(queue, counts);
+    }
+
+    private Map<String, Object> row(NamedQueue queue, QueueCounts counts) {
+        TenantId tenant = queue.spec().tenant();
+        String streamTopic = protocols.topicOfQueue(tenant, queue.spec().name());
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("name", queue.spec().name());
+        row.put("durable", queue.spec().durable());
+        row.put("sharedSubscription", AdministeredQueue.isShared(queue.spec().name()));
+        row.put("streamTopic", streamTopic);
+        row.put("ready", streamTopic == null ? counts.ready() : streamSize(tenant, streamTopic));
+        row.put("unacknowledged", counts.inFlight());
+        row.put("delayed", counts.delayed());
+        row.put("dead", counts.dead());
+        row.put("consumers", counts.consumers());
+        row.put("oldest", counts.oldestMillis());
+        return row;
+    }
+
+    /** Counts the messages in the log of a stream, whose queue is always empty. */
+    private long streamSize(TenantId tenant, String name) {
+        Topic topic = topics.find(tenant, name);
+        return topic == null
+                ? 0
+                : TransactionRoutes.partitions(topic).mapToLong(TopicRoutes::messagesIn).sum();
+    }
+}

@@ -1,0 +1,79 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.session.SessionDirectory;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.protocol.ConsumerGroups;
+import io.mortise.spi.protocol.ProtocolExchanges;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts what a tenant contains. The results are keyed by the names that the API uses. */
+public final class TenantContents {
+    /** The prefix of the exchanges that every tenant has (AMQP 0-9-1, section 3.1.10). */
+    private static final String PREDECLARED = "amq.";
+
+    private final SessionDirectory sessions;
+    private final QueueRegistry queues;
+    private final RunningProtocols protocols;
+
+    public TenantContents(
+            SessionDirectory sessions, QueueRegistry queues, RunningProtocols protocols) {
+        this.sessions = sessions;
+        this.queues = queues;
+        this.protocols = protocols;
+    }
+
+    /** Counts the contents that the metadata holds. Does not block. */
+    static Map<String, Long> inMetadata(MetadataImage image, TenantId tenant) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put(
+                "topics",
+                image.topics().values().stream()
+                        .filter(it -> it.tenant().equals(tenant) && !it.internal())
+                        .count());
+        counts.put(
+                "users",
+                image.users().values().stream().filter(it -> it.tenant().equals(tenant)).count());
+        counts.put(
+                "rules",
+                image.rules().values().stream().filter(it -> it.tenant().equals(tenant)).count());
+        counts.put(
+                "connectors",
+                image.connectors().values().stream()
+                        .filter(it -> it.tenant().equals(tenant))
+                        .count());
+        return counts;
+    }
+
+    /** Counts all contents. Blocks. */
+    Map<String, Long> count(MetadataImage image, TenantId tenant) {
+        Map<String, Long> counts = inMetadata(image, tenant);
+        var clientIds = new LongAdder();
+        sessions.eachClientId(tenant, _ -> clientIds.increment());
+        counts.put("sessions", clientIds.sum());
+        counts.put("queues", (long) queues.all(tenant).size());
+        long groups = 0;
+        for (ConsumerGroups owner : protocols.with(ConsumerGroups.class).values()) {
+            groups += owner.groupNames(tenant).toCompletableFuture().join().size();
+        }
+        counts.put("groups", groups);
+        long exchanges = 0;
+        long policies = 0;
+        for (ProtocolExchanges owner : protocols.with(ProtocolExchanges.class).values()) {
+            exchanges +=
+                    owner.exchanges(tenant)
+                            .filter(it -> !it.name().startsWith(PREDECLARED))
+                            .count();
+            policies += owner.policies(tenant).count();
+        }
+        counts.put("exchanges", exchanges);
+        counts.put("policies", policies);
+        return counts;
+    }
+}

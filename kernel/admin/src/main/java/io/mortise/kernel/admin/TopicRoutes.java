@@ -1,0 +1,262 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.admin;
+
+import io.mortise.kernel.metadata.PartitionEntry;
+import io.mortise.kernel.partition.TieredLog;
+import io.mortise.kernel.partition.TransactionalPartition;
+import io.mortise.kernel.topic.BrokerTopic;
+import io.mortise.kernel.topic.BrokerTopics;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics.ConfigKey;
+import io.mortise.spi.broker.Topics.TopicSpec;
+import io.mortise.spi.protocol.TopicNaming;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** {@code /topics} and {@code /configs}. */
+public final class TopicRoutes {
+    private final BrokerTopics topics;
+    private final RunningProtocols protocols;
+    private final Function<Topic, @Nullable String> forceDelete;
+
+    private TopicRoutes(
+            BrokerTopics topics,
+            RunningProtocols protocols,
+            Function<Topic, @Nullable String> forceDelete) {
+        this.topics = topics;
+        this.forceDelete = forceDelete;
+        this.protocols = protocols;
+    }
+
+    /**
+     * Adds the routes.
+     *
+     * @param forceDelete deletes a topic even if it has dependents, and returns a warning or null
+     */
+    public static void add(
+            AdminRouter router,
+            BrokerTopics topics,
+            RunningProtocols protocols,
+            Function<Topic, @Nullable String> forceDelete) {
+        TopicRoutes routes = new TopicRoutes(topics, protocols, forceDelete);
+        Right describe = Right.to(Operation.DESCRIBE, ResourceType.TOPIC);
+        Right delete = Right.to(Operation.DELETE, ResourceType.TOPIC);
+        String one = "/topics/{name}";
+        router.route("GET", "/topics", Right.CHECKED_BY_HANDLER, routes::list);
+        router.route("POST", "/topics", Right.CHECKED_BY_HANDLER, routes::create);
+        router.route(
+                "POST", "/topics/validate", Right.CHECKED_BY_HANDLER, new TopicValidation(topics));
+        router.route("GET", one, describe, call -> routes.details(call, routes.topic(call)));
+        router.route("PATCH", one, describe, routes::alter);
+        router.route("DELETE", one, delete, routes::delete);
+        router.route(
+                "GET",
+                "/configs",
+                Right.CHECKED_BY_HANDLER,
+                _ -> Map.of("configs", topics.configKeys()));
+    }
+
+    private Object list(AdminCall call) {
+        Page<BrokerTopic> page = Page.orAll(call.anyQuery());
+        for (Topic topic : topics.all(call.tenant())) {
+            String name = topic.name();
+            if (page.wants(name)
+                    && page.matches(name)
+                    && call.allows(Operation.DESCRIBE, ResourceType.TOPIC, name)) {
+                page.offer(name, (BrokerTopic) topic);
+            }
+        }
+        return page.answer("topics", topic -> row(call, topic));
+    }
+
+    private Object create(AdminCall call) {
+        AdminCall.Body body = call.body("name", "partitions", "configs");
+        call.require(Operation.CREATE, ResourceType.TOPIC, body.text("name"));
+        TopicSpec spec =
+                new TopicSpec(
+                        call.tenant(),
+                        body.text("name"),
+                        body.integer("partitions", -1),
+                        body.values("configs"),
+                        false);
+        Topic created = topics.create(spec).toCompletableFuture().join();
+        return details(call, (BrokerTopic) created);
+    }
+
+    private Object alter(AdminCall call) {
+        AdminCall.Body body = call.body("partitions", "configs");
+        String name = call.variable("name");
+        if (body.has("configs")) {
+            call.require(Operation.ALTER_CONFIGS, ResourceType.TOPIC, name);
+        }
+        if (body.has("partitions")) {
+            call.require(Operation.ALTER, ResourceType.TOPIC, name);
+        }
+        BrokerTopic topic = clients(topic(call));
+        if (body.has("configs")) {
+            topics.alterConfig(topic.id(), body.map("configs")).toCompletableFuture().join();
+        }
+        if (body.has("partitions")) {
+            int total = body.integer("partitions", -1);
+            topics.addPartitions(topic.id(), total).toCompletableFuture().join();
+        }
+        return details(call, topic);
+    }
+
+    private @Nullable Object delete(AdminCall call) {
+        BrokerTopic topic = clients(topic(call));
+        if (call.anyQuery().flag("force")) {
+            String warning = forceDelete.apply(topic);
+            return warning == null ? null : Map.of("warning", warning);
+        }
+        topics.deleteIfUnneeded(topic.id()).toCompletableFuture().join();
+        return null;
+    }
+
+    private BrokerTopic topic(AdminCall call) {
+        return topic(topics, call);
+    }
+
+    /** Returns the topic in the request's path. */
+    static BrokerTopic topic(BrokerTopics topics, AdminCall call) {
+        String name = call.variable("name");
+        BrokerTopic topic = topics.find(call.tenant(), name);
+        if (topic == null) {
+            throw new RefusedException(Reason.UNKNOWN_TOPIC, "there is no topic '" + name + "'");
+        }
+        return topic;
+    }
+
+    private static BrokerTopic clients(BrokerTopic topic) {
+        if (topic.internal()) {
+            throw new RefusedException(
+                    Reason.INVALID_REQUEST, "topic '" + topic.name() + "' belongs to the broker");
+        }
+        return topic;
+    }
+
+    private static boolean showsConfigs(AdminCall call, BrokerTopic topic) {
+        return call.allows(Operation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic.name());
+    }
+
+    private static Map<String, Object> row(AdminCall call, BrokerTopic topic) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("name", topic.name());
+        row.put("id", topic.id().toString());
+        row.put("partitions", topic.partitionCount());
+        row.put("durability", topic.durability().name());
+        row.put("internal", topic.internal());
+        row.put("autoCreated", topic.autoCreated());
+        if (showsConfigs(call, topic)) {
+            row.put("configs", new TreeMap<>(topic.configs()));
+        }
+        putContents(row, topic);
+        return row;
+    }
+
+    /**
+     * Adds the message count, size and last timestamp of the available partitions. Reads no
+     * records.
+     */
+    private static void putContents(Map<String, Object> row, Topic topic) {
+        long messages = 0;
+        long bytes = 0;
+        long newest = -1;
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            Partition partition = topic.partition(i);
+            if (partition != null) {
+                long count = messagesIn(partition);
+                messages += count;
+                bytes += partition.sizeInBytes();
+                newest = count == 0 ? newest : Math.max(newest, partition.maxTimestampMillis());
+            }
+        }
+        row.put("messages", messages);
+        row.put("bytes", bytes);
+        row.put("lastTimestamp", newest < 0 ? null : newest);
+    }
+
+    /** Returns the number of offsets in a partition that are not transaction markers. */
+    static long messagesIn(Partition partition) {
+        long start = partition.logStartOffset();
+        long end = Math.max(start, partition.highWatermark());
+        long markers =
+                partition instanceof TransactionalPartition log
+                        ? log.markersBetween(start, end)
+                        : 0;
+        return Math.max(0, end - start - markers);
+    }
+
+    /** Returns the names under which the clients of each protocol address the topic. */
+    private Map<String, Object> names(Topic topic) {
+        Map<String, Object> all = new LinkedHashMap<>();
+        protocols
+                .with(TopicNaming.class)
+                .forEach(
+                        (protocol, naming) -> {
+                            Map<String, String> names =
+                                    topic.internal() ? Map.of() : naming.namesOf(topic);
+                            if (!names.isEmpty()) {
+                                all.put(protocol, new TreeMap<>(names));
+                            }
+                        });
+        return all;
+    }
+
+    private Map<String, Object> details(AdminCall call, BrokerTopic topic) {
+        Map<String, Object> details = row(call, topic);
+        if (showsConfigs(call, topic)) {
+            Map<String, String> inForce = new LinkedHashMap<>();
+            for (ConfigKey key : topics.configKeys()) {
+                inForce.put(key.name(), topic.config(key.name()));
+            }
+            details.put("configsInForce", inForce);
+            details.put("configsReadable", ReadableSettings.of(inForce));
+        }
+        List<Object> partitions = new ArrayList<>();
+        for (int i = 0; i < topic.partitionCount(); i++) {
+            partitions.add(partition(topic.assignment(i), topic.partition(i)));
+        }
+        details.put("partitionDetails", partitions);
+        details.put("names", names(topic));
+        details.put("hiddenByTransactions", TransactionRoutes.hiddenIn(topic));
+        return details;
+    }
+
+    private static Object partition(PartitionEntry entry, @Nullable Partition partition) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("partition", entry.partition());
+        row.put("leader", entry.leader());
+        row.put("server", entry.server());
+        row.put("shard", entry.shard());
+        row.put("leaderEpoch", entry.leaderEpoch());
+        row.put("serving", partition != null);
+        if (partition != null) {
+            row.put("logStartOffset", partition.logStartOffset());
+            row.put("highWatermark", partition.highWatermark());
+            row.put("logEndOffset", partition.logEndOffset());
+            row.put("sizeBytes", partition.sizeInBytes());
+            TieredLog tier = TieredLog.of(partition);
+            row.put("localStartOffset", partition.localStartOffset());
+            row.put("remoteEndOffset", tier.info().remoteRoot().end());
+            row.put("localBytes", tier.localBytes());
+            row.put("remoteBytes", tier.info().remoteRoot().manifest().bytes());
+            row.put("uploadLagBytes", tier.uploadLagBytes());
+            row.put("generations", partition.generations());
+        }
+        return row;
+    }
+}

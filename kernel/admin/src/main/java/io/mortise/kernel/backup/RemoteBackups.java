@@ -1,0 +1,97 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.backup;
+
+import io.mortise.kernel.remote.StoreKeys;
+import io.mortise.spi.objects.ObjectStore;
+import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.FileLayer.OpenMode;
+import io.mortise.spi.runtime.StorageFile;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The backups in an object store. Each is a backup file in parts, followed by an object with its
+ * size. The methods block.
+ *
+ * @param scratch a folder for the file, which nothing else uses
+ */
+public record RemoteBackups(ObjectStore store, FileLayer scratch) {
+    private static final int PART_BYTES = 8 << 20;
+    private static final String COMPLETE = "/complete-";
+
+    /** Writes, verifies and uploads a backup. */
+    public void upload(BackupSource source, long epoch, long token) throws IOException {
+        for (String abandoned : scratch.list("")) {
+            scratch.delete(abandoned);
+        }
+        String name = HexFormat.of().toHexDigits(token);
+        String completion = StoreKeys.BACKUPS + epoch + COMPLETE + name;
+        long size = BackupRun.createForStore(source, scratch, name).bytes();
+        try (StorageFile file = scratch.open(name, OpenMode.READ)) {
+            BackupScan.verify(scratch, name);
+            ByteBuffer part = ByteBuffer.allocate(Math.clamp(size, 1, PART_BYTES));
+            for (long position = 0; file.read(part.clear(), position) > 0; position += PART_BYTES) {
+                store.put(partKey(completion, position), part.flip());
+            }
+            store.put(completion, ByteBuffer.allocate(Long.BYTES).putLong(0, size));
+        } finally {
+            scratch.delete(name);
+        }
+    }
+
+    private static String partKey(String completion, long position) {
+        return completion.replace(COMPLETE, "/part-") + "-" + position / PART_BYTES;
+    }
+
+    /** Returns the key that identifies the newest complete backup. */
+    public String newest() throws IOException {
+        List<String> complete = new ArrayList<>();
+        store.list(
+                StoreKeys.BACKUPS,
+                key -> {
+                    if (key.contains(COMPLETE) && StoreKeys.epoch(key) != StoreKeys.FOREIGN) {
+                        complete.add(key);
+                    }
+                });
+        return complete.stream()
+                .max(Comparator.comparingLong(StoreKeys::epoch))
+                .orElseThrow(
+                        () ->
+                                new BackupException(
+                                        "the object store has no complete backup; check its bucket"
+                                                + " and prefix"));
+    }
+
+    /** Downloads a backup to a file, and validates it. */
+    public BackupSummary download(String completion, String name) throws IOException {
+        scratch.delete(name);
+        try (StorageFile file = scratch.open(name, OpenMode.CREATE_NEW)) {
+            byte[] size = store.read(completion, 0, Long.BYTES);
+            if (size.length != Long.BYTES) {
+                throw new BackupException("the object " + completion + " is damaged");
+            }
+            for (long position = 0;
+                    position < ByteBuffer.wrap(size).getLong();
+                    position += PART_BYTES) {
+                file.write(
+                        ByteBuffer.wrap(store.read(partKey(completion, position), 0, PART_BYTES)),
+                        position);
+            }
+        } catch (NoSuchFileException missing) {
+            throw new BackupException(
+                    "the object "
+                            + missing.getFile()
+                            + " is missing. If the broker is running and has replaced its backup,"
+                            + " try again");
+        }
+        return BackupScan.verify(scratch, name);
+    }
+}

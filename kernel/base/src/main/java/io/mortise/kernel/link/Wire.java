@@ -1,0 +1,76 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.link;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * The fields of the bodies on a {@link NodeStream}. Bodies are heap buffers that need no release.
+ */
+public final class Wire {
+    private Wire() {}
+
+    public static ByteBuf body() {
+        return Unpooled.buffer(64);
+    }
+
+    public static ByteBuf putBytes(ByteBuf out, byte[] bytes) {
+        return out.writeInt(bytes.length).writeBytes(bytes);
+    }
+
+    public static byte[] getBytes(ByteBuf in) {
+        return ByteBufUtil.getBytes(in.readSlice(in.readInt()));
+    }
+
+    public static ByteBuf putText(ByteBuf out, String text) {
+        return putBytes(out, text.getBytes(UTF_8));
+    }
+
+    public static String getText(ByteBuf in) {
+        return in.readCharSequence(in.readInt(), UTF_8).toString();
+    }
+
+    public static <T> ByteBuf putList(
+            ByteBuf out, Collection<T> items, BiConsumer<ByteBuf, T> writer) {
+        out.writeInt(items.size());
+        items.forEach(it -> writer.accept(out, it));
+        return out;
+    }
+
+    public static <T> List<T> getList(ByteBuf in, Function<ByteBuf, T> reader) {
+        List<T> items = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            items.add(reader.apply(in));
+        }
+        return items;
+    }
+
+    public static ByteBuf putRefusal(ByteBuf out, Refusal refusal) {
+        return putText(putText(out, refusal.reason().name()), refusal.message());
+    }
+
+    /** Reads a refusal. A reason of a later release becomes {@code INTERNAL_ERROR}. */
+    public static Refusal getRefusal(ByteBuf in) {
+        String name = getText(in);
+        return new Refusal(
+                Arrays.stream(Reason.values())
+                        .filter(it -> it.name().equals(name))
+                        .findFirst()
+                        .orElse(Reason.INTERNAL_ERROR),
+                getText(in));
+    }
+}

@@ -1,0 +1,12 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The stream between a broker node and the active node: ordered requests and responses in both
+ * directions.
+ *
+ * <p>Imports {@code runtime}. Tested by {@code NodeStreamTest}.
+ */
+@NullMarked
+package io.mortise.kernel.link;
+
+import org.jspecify.annotations.NullMarked;

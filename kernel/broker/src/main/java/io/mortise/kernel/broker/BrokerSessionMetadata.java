@@ -1,0 +1,46 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.quota.TenantQuotas;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.session.SessionMetadata;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Principal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Gives the sessions their view of the broker's users, rules, quotas and feature level. */
+record BrokerSessionMetadata(Metadata metadata, BrokerSecurity security, TenantQuotas quotas)
+        implements SessionMetadata {
+    @Override
+    public List<AccessRule> readRules(Principal user) {
+        return security.readRules(user);
+    }
+
+    @Override
+    public boolean isRemoved(Principal user) {
+        return security.isRemoved(user);
+    }
+
+    @Override
+    public @Nullable Refusal checkStorage(TenantId tenant) {
+        return quotas.checkStorage(tenant);
+    }
+
+    @Override
+    public boolean storesFilterForms() {
+        return metadata.featureLevel().includes(FeatureLevel.MQTT_PREFIXES);
+    }
+
+    @Override
+    public boolean retainsDelayed() {
+        return metadata.featureLevel().includes(FeatureLevel.MQTT_PREFIXES);
+    }
+}

@@ -1,0 +1,184 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.admin.InactiveNode;
+import io.mortise.kernel.admin.PassiveAdminApi;
+import io.mortise.kernel.broker.ProtocolActivator.ActiveProtocol;
+import io.mortise.kernel.control.ControlServer;
+import io.mortise.kernel.control.PluginRequests;
+import io.mortise.kernel.listener.ConnectionRelay;
+import io.mortise.kernel.listener.ConnectionRelay.AdminOptions;
+import io.mortise.kernel.listener.Listeners;
+import io.mortise.kernel.listener.PluginListeners;
+import io.mortise.kernel.plugin.PluginActivator;
+import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
+import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.PluginScope;
+import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.LoginSessions;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.admin.AdminProvider;
+import io.mortise.spi.admin.Administration;
+import io.mortise.spi.admin.Pages;
+import io.mortise.spi.admin.PassiveAdminContext;
+import io.mortise.spi.admin.PassiveAdminProvider;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.protocol.ConnectionAcceptor;
+import io.mortise.spi.protocol.ListenerSpec;
+import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.security.Security;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Starts the admin plugins that can run on a node that is not the active one. The others stay idle.
+ */
+final class PassiveAdminActivator implements PluginActivator<AdminProvider> {
+    private final InactiveNode node;
+    private final PluginEnvironment environment;
+    private final Listeners ports;
+    private final MemoryBudget memory;
+    private final BrokerSecurity security;
+    private final ConsoleAccess console;
+    private final ConnectionRelay relay;
+    private final Administration api;
+    private final AdminOptions relayOptions;
+
+    PassiveAdminActivator(
+            InactiveNode node,
+            PluginEnvironment environment,
+            Listeners ports,
+            MemoryBudget memory,
+            BrokerSecurity security,
+            ConsoleAccess console,
+            ConnectionRelay relay) {
+        this.node = node;
+        this.environment = environment;
+        this.ports = ports;
+        this.memory = memory;
+        this.security = security;
+        this.console = console;
+        this.relay = relay;
+        this.api =
+                new PassiveAdminApi(node, console.logins(), security, environment.metrics()::text);
+        this.relayOptions =
+                new AdminOptions(
+                        console.logins().adminTokenDigest(), PassiveAdminApi::unavailableResponse);
+    }
+
+    Administration api() {
+        return api;
+    }
+
+    /** Opens the control socket, or returns null if that fails. */
+    @Nullable ControlServer openControl(Path data, PluginHost plugins, Closings closings) {
+        try {
+            return closings.add(
+                    ControlServer.open(
+                            data,
+                            node::handle,
+                            new PluginRequests(plugins),
+                            environment.scheduler()),
+                    ControlServer::close);
+        } catch (IOException failed) {
+            LoggerFactory.getLogger(PassiveAdminActivator.class)
+                    .warn("Cannot open the control socket: {}", PlainFailure.text(failed));
+            return null;
+        }
+    }
+
+    @Override
+    public Class<AdminProvider> service() {
+        return AdminProvider.class;
+    }
+
+    @Override
+    public ActivePlugin start(PluginScope scope, AdminProvider provider) throws Exception {
+        if (!(provider instanceof PassiveAdminProvider passive)) {
+            return _ -> {};
+        }
+        PluginListeners listeners =
+                scope.add(ports.open(scope.descriptor().id(), 1, scope.loader()));
+        return new ActiveProtocol(
+                passive.startPassive(new Context(scope, listeners)), listeners, () -> {});
+    }
+
+    private final class Context extends HostedContext implements PassiveAdminContext {
+        private final PluginScope scope;
+        private final PluginListeners listeners;
+
+        Context(PluginScope scope, PluginListeners listeners) {
+            super(scope, environment);
+            this.scope = scope;
+            this.listeners = listeners;
+        }
+
+        @Override
+        public Administration administration() {
+            return api;
+        }
+
+        @Override
+        public Security security() {
+            return security;
+        }
+
+        @Override
+        public MemoryBudget memory() {
+            return memory;
+        }
+
+        @Override
+        public Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor) {
+            return listeners.listen(spec, acceptor);
+        }
+
+        @Override
+        public Registration serve(Pages pages) {
+            return scope.add(console.serve(pages));
+        }
+
+        @Override
+        public @Nullable Pages pages() {
+            return console.pages();
+        }
+
+        @Override
+        public boolean mayBeSessionToken(byte[] token) {
+            return LoginSessions.hasSecretForm(token);
+        }
+
+        @Override
+        public void relay(Connection connection, ByteBuf received) {
+            try {
+                if (connection.relayEndpoint() != null) {
+                    // A second relay would replace the first node's admin token with this node's.
+                    throw new RefusedException(
+                            Reason.NOT_READY, "the elected node is still starting. Try again");
+                }
+                node.activeNode();
+            } catch (RefusedException refused) {
+                received.release();
+                byte[] response = PassiveAdminApi.unavailableResponse(refused.refusal().message());
+                connection
+                        .channel()
+                        .writeAndFlush(Unpooled.wrappedBuffer(response))
+                        .addListener(ChannelFutureListener.CLOSE);
+                return;
+            }
+            relay.takeOver(connection, received, relayOptions);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.backup.BackupSummary;
+import io.mortise.kernel.backup.RemoteBackups;
+import io.mortise.kernel.metadata.LocalMetadataLog;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.RemoteClaims;
+import io.mortise.kernel.metrics.BrokerMetrics;
+import io.mortise.kernel.remote.Claims;
+import io.mortise.kernel.remote.StoreAudit;
+import io.mortise.kernel.remote.StoreUnavailableException;
+import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.SystemClock;
+import io.mortise.kernel.runtime.SystemRandom;
+import io.mortise.kernel.runtime.VirtualThreadScheduler;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.objects.ObjectStore;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Fetches the newest backup from an object store, without a broker. The store's plugin comes from
+ * the release or from its folder of plugins.
+ */
+final class RemoteRestore {
+    static final String FILE = "remote.backup";
+
+    /** Far more producer ids than the lost broker can have given out after its last backup. */
+    private static final long PRODUCER_ID_MARGIN = 1L << 32;
+
+    /** A validated backup, and the records that its restore must commit. */
+    record Fetched(BackupSummary summary, List<MetadataRecord> records) {}
+
+    private RemoteRestore() {}
+
+    /**
+     * Downloads {@link #FILE} into an empty folder.
+     *
+     * @param beforeTakeOver null to leave the store unchanged; otherwise it may refuse the backup
+     *     before the store's owner is fenced
+     */
+    static Fetched fetch(
+            BrokerOptions options,
+            DiskFileLayer scratch,
+            @Nullable Consumer<BackupSummary> beforeTakeOver)
+            throws IOException, InterruptedException {
+        RandomGenerator random = SystemRandom.secure();
+        var clock = new SystemClock();
+        String name = options.config().remoteStorage().store();
+        try (var scheduler = new VirtualThreadScheduler("mortise-restore");
+                var metrics = new BrokerMetrics();
+                var metadata =
+                        Metadata.open(
+                                new LocalMetadataLog(scratch, "metadata", 4 << 20),
+                                scheduler,
+                                random);
+                var plugins = Restore.host(options, scratch, scheduler, metadata)) {
+            var environment = new PluginEnvironment(clock, scheduler, random, metrics, metadata);
+            var remote =
+                    new RemoteStorage(
+                            environment, plugins, scratch, options.config().remoteStorage());
+            remote.startPlugins();
+            if (plugins.offered().contains("storage-" + name)) {
+                plugins.install(plugins.receiveOffered("storage-" + name));
+            }
+            ObjectStore store = remote.access().store();
+            var backups = new RemoteBackups(store, DiskFileLayer.ownerOnly(scratch.root()));
+            String newest = backups.newest();
+            BackupSummary summary = backups.download(newest, FILE);
+            List<String> missing =
+                    new StoreAudit(remote.access(), summary.image()).findMissing(scheduler);
+            if (beforeTakeOver == null && !missing.isEmpty()) {
+                throw new RefusedException(
+                        Reason.REMOTE_UNAVAILABLE,
+                        "the backup is intact, but records that it refers to cannot be read:\n"
+                                + String.join("\n", missing));
+            }
+            missing.forEach(
+                    it ->
+                            LoggerFactory.getLogger(RemoteRestore.class)
+                                    .warn(
+                                            "Some records will be unreadable after the restore: {}",
+                                            it));
+            if (beforeTakeOver == null) {
+                return new Fetched(summary, List.of());
+            }
+            beforeTakeOver.accept(summary);
+            RemoteClaims claims = Claims.claimForRestore(store, random, clock.wallMillis());
+            // Only a backup that is chosen after the claim is certain to keep its objects.
+            String chosen = backups.newest();
+            if (!chosen.equals(newest)) {
+                summary = backups.download(chosen, FILE);
+            }
+            return new Fetched(
+                    summary,
+                    List.of(
+                            claims.toRecord(),
+                            new MetadataRecord.ProducerIdsTaken(
+                                    summary.image().nextProducerId() + PRODUCER_ID_MARGIN)));
+        } catch (StoreUnavailableException e) {
+            throw new RefusedException(Reason.REMOTE_UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,173 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.kernel.cluster.ClusterDefinitions;
+import io.mortise.kernel.cluster.member.NodeInventory;
+import io.mortise.kernel.config.BrokerConfig;
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.plugin.MemberBundles;
+import io.mortise.kernel.plugin.PluginState;
+import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.FileLayer;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * What must be equal on all members of a cluster, as this node reports it to the others.
+ * Thread-safe.
+ */
+final class SharedSettings implements AutoCloseable {
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedSettings.class);
+    private static final Pattern LIBRARY = Pattern.compile(".*\\.(jar|zip|tar\\.gz|tgz)");
+
+    // A report must fit into one frame of the peer link.
+    private static final int MAX_LIBRARIES = 200;
+    private static final int MAX_REASON_LENGTH = 500;
+
+    private final NodeServices node;
+    private final BrokerConfig config;
+    private final String topics;
+    private final List<String> keys;
+    private final Registration refreshing;
+    private volatile Map<String, String> digests = Map.of();
+    private volatile String usersDigest = "";
+    private volatile Set<String> libraries = Set.of();
+
+    SharedSettings(NodeServices node, List<String> keys) {
+        this.node = node;
+        this.config = node.options().config();
+        this.topics = ClusterDefinitions.text(config.topics());
+        this.keys = keys;
+        refresh();
+        this.refreshing = node.environment().scheduler().repeat(this::refresh, REFRESH_NANOS);
+    }
+
+    /** Returns the inventory without blocking. */
+    NodeInventory inventory() {
+        MemberBundles bundles = requireNonNull(node.plugins().member());
+        long followedVersion = bundles.followedVersion();
+        Map<String, NodeInventory.Plugin> plugins = new TreeMap<>();
+        for (PluginStatus it : node.plugins().list()) {
+            plugins.put(
+                    it.id(),
+                    plugin(
+                            it.id(),
+                            it.version(),
+                            it.state(),
+                            it.state() == PluginState.FAILED ? it.reason() : null));
+        }
+        bundles.problems()
+                .forEach(
+                        (id, problem) ->
+                                plugins.compute(
+                                        id,
+                                        (_, loaded) ->
+                                                plugin(
+                                                        id,
+                                                        loaded == null ? "" : loaded.version(),
+                                                        PluginState.FAILED,
+                                                        problem)));
+        return new NodeInventory(
+                topics,
+                usersDigest,
+                keys,
+                libraries,
+                List.copyOf(plugins.values()),
+                followedVersion,
+                node.remote().monitor().seenEpoch());
+    }
+
+    private static NodeInventory.Plugin plugin(
+            String id, String version, PluginState state, @Nullable String reason) {
+        return new NodeInventory.Plugin(
+                id,
+                version,
+                state.name(),
+                reason == null
+                        ? null
+                        : reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)));
+    }
+
+    /** Returns the digests that release 0.6.0 compares too, by their name in messages. */
+    Map<String, String> digests() {
+        return digests;
+    }
+
+    /** Reads users.yaml again, as an election would. */
+    private void refresh() {
+        UsersFile users = node.config().users();
+        usersDigest = users == null ? "" : users.digest();
+        try {
+            libraries = findLibraries(node.files());
+        } catch (IOException e) {
+            LOG.debug("Cannot list the drivers and archives of plugins", e);
+        }
+        Set<String> access = new TreeSet<>();
+        if (users != null) {
+            users.users().forEach(user -> access.add(user.tenant() + "/" + user.name()));
+            users.rules().forEach(rule -> access.add(rule.id()));
+        }
+        digests =
+                Map.of(
+                        "topics.defaults",
+                                digest(
+                                        new TreeMap<>(config.topics().defaults())
+                                                + " "
+                                                + config.topics().partitions()),
+                        "the users or rules of users.yaml", digest(access.toString()),
+                        "the section security",
+                                digest(config.anonymous() + " " + config.usersFileMode()));
+    }
+
+    /** Returns the jars and archives in the folders of connectors and in their subfolders. */
+    private static Set<String> findLibraries(FileLayer data) throws IOException {
+        Set<String> paths = new TreeSet<>();
+        for (String folder : data.list("")) {
+            if (folder.startsWith("connector-")) {
+                for (String path : children(data, folder)) {
+                    paths.add(path);
+                    paths.addAll(children(data, path));
+                }
+            }
+        }
+        return paths.stream()
+                .filter(LIBRARY.asMatchPredicate())
+                .limit(MAX_LIBRARIES)
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> children(FileLayer data, String folder) throws IOException {
+        return data.list(folder).stream()
+                .filter(it -> !it.startsWith("."))
+                .map(it -> folder + "/" + it)
+                .toList();
+    }
+
+    private static String digest(String text) {
+        return Integer.toHexString(text.hashCode());
+    }
+
+    @Override
+    public void close() {
+        refreshing.close();
+    }
+}

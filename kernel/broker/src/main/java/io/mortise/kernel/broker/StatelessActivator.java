@@ -1,0 +1,145 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.broker.ProtocolActivator.ActiveProtocol;
+import io.mortise.kernel.listener.ConnectionRelay;
+import io.mortise.kernel.listener.PluginListeners;
+import io.mortise.kernel.plugin.PluginActivator;
+import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
+import io.mortise.kernel.plugin.PluginScope;
+import io.mortise.spi.Registration;
+import io.mortise.spi.broker.Broker;
+import io.mortise.spi.plugin.Definitions;
+import io.mortise.spi.protocol.Audit;
+import io.mortise.spi.protocol.ClientSupervision;
+import io.mortise.spi.protocol.Connection;
+import io.mortise.spi.protocol.ConnectionAcceptor;
+import io.mortise.spi.protocol.ListenerSpec;
+import io.mortise.spi.protocol.ProtocolProvider;
+import io.mortise.spi.protocol.StatelessProtocolContext;
+import io.mortise.spi.protocol.StatelessProtocolProvider;
+import io.mortise.spi.queue.Queues;
+import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.transaction.Transaction;
+import io.netty.channel.Channel;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Starts the protocols that can run on a broker node. The others stay idle, and are relayed. */
+final class StatelessActivator implements PluginActivator<ProtocolProvider> {
+    private final PluginEnvironment environment;
+    private final StatelessBroker broker;
+    private final ClientSupervision supervision;
+    private final ConnectionRelay relay;
+    private final int loops;
+    private final Set<String> served = ConcurrentHashMap.newKeySet();
+
+    StatelessActivator(
+            PluginEnvironment environment,
+            StatelessBroker broker,
+            ClientSupervision supervision,
+            ConnectionRelay relay,
+            int loops) {
+        this.environment = environment;
+        this.broker = broker;
+        this.supervision = supervision;
+        this.relay = relay;
+        this.loops = loops;
+    }
+
+    /** Returns the names of the protocols that have listened on this node. */
+    Set<String> served() {
+        return served;
+    }
+
+    @Override
+    public Class<ProtocolProvider> service() {
+        return ProtocolProvider.class;
+    }
+
+    @Override
+    public ActivePlugin start(PluginScope scope, ProtocolProvider provider) throws Exception {
+        if (!(provider instanceof StatelessProtocolProvider stateless)) {
+            return _ -> {};
+        }
+        PluginListeners listeners =
+                scope.add(broker.listeners().open(scope.descriptor().id(), loops, scope.loader()));
+        return new ActiveProtocol(
+                stateless.startStateless(new Context(scope, listeners)), listeners, () -> {});
+    }
+
+    private final class Context extends HostedContext implements StatelessProtocolContext {
+        private final PluginListeners listeners;
+
+        Context(PluginScope scope, PluginListeners listeners) {
+            super(scope, environment);
+            this.listeners = listeners;
+        }
+
+        @Override
+        public Transaction beginTransaction() {
+            throw StatelessBroker.unsupported("transactions");
+        }
+
+        @Override
+        public Broker broker() {
+            return broker;
+        }
+
+        @Override
+        public Queues queues() {
+            throw StatelessBroker.unsupported("queues");
+        }
+
+        @Override
+        public Definitions definitions() {
+            return environment.definitions(pluginId());
+        }
+
+        @Override
+        public AccessControl accessControl() {
+            throw StatelessBroker.unsupported("administration of users");
+        }
+
+        @Override
+        public Audit audit() {
+            throw StatelessBroker.unsupported("audit log");
+        }
+
+        @Override
+        public ClientSupervision supervision() {
+            return supervision;
+        }
+
+        @Override
+        public Registration listen(ListenerSpec spec, ConnectionAcceptor acceptor) {
+            served.add(spec.name());
+            // Without a lease, the users and rules may be out of date.
+            return listeners.listen(
+                    spec,
+                    connection -> {
+                        if (broker.link().active() == null) {
+                            var _ = connection.channel().close();
+                        } else {
+                            acceptor.accept(connection);
+                        }
+                    });
+        }
+
+        @Override
+        public void sync(Executor executor, Runnable task) {
+            broker.link().uplink().sync(() -> executor.execute(task));
+        }
+
+        @Override
+        public void forward(Connection client, Principal principal, Consumer<Channel> connected) {
+            relay.forward(client, principal, connected);
+        }
+    }
+}

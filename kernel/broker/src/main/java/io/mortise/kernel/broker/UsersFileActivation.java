@@ -1,0 +1,132 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.broker;
+
+import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.member.PeerStatus;
+import io.mortise.kernel.config.ConfigDirectory;
+import io.mortise.kernel.config.ConfigException;
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.security.AdministratorImport;
+import io.mortise.kernel.security.BrokerSecurity;
+import io.mortise.kernel.security.UsersImport;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Imports users.yaml when a node starts to serve. In a cluster that has users, the import waits
+ * until the reachable nodes have the same file, because an outdated one would bring deleted users
+ * and old passwords back.
+ */
+final class UsersFileActivation {
+    private static final Logger LOG = LoggerFactory.getLogger(UsersFileActivation.class);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final NodeServices node;
+    private final BrokerOptions options;
+    private final BrokerSecurity security;
+    private final Scheduler scheduler;
+    private volatile boolean done;
+
+    UsersFileActivation(NodeServices node, BrokerSecurity security) {
+        this.node = node;
+        this.options = node.options();
+        this.security = security;
+        this.scheduler = node.environment().scheduler();
+    }
+
+    /**
+     * Imports the file now if that is possible, and otherwise in the background until the result is
+     * closed.
+     */
+    Registration start() {
+        tryImport();
+        if (done) {
+            return () -> {};
+        }
+        LOG.warn(
+                "users.yaml is not applied until the other nodes have the same file, and a release"
+                        + " that supports it");
+        return scheduler.repeat(this::retry, RETRY_NANOS);
+    }
+
+    private void retry() {
+        try {
+            if (!done) {
+                tryImport();
+            }
+        } catch (RefusedException refused) {
+            LOG.error("The current users.yaml is not applied: {}", refused.refusal().message());
+        }
+    }
+
+    private void tryImport() {
+        UsersFile file = currentFile();
+        ClusterNode cluster = node.cluster();
+        if (file != null && cluster != null && security.hasUsers() && !isAgreed(file, cluster)) {
+            return;
+        }
+        FeatureLevel level = node.environment().metadata().featureLevel();
+        if (file != null
+                && !level.includes(FeatureLevel.TENANTS_GROUPS_AND_QUOTAS)
+                && file.hasGroupsOrUserNames()) {
+            return;
+        }
+        done = true;
+        if (file == null) {
+            return;
+        }
+        var usersImport = new UsersImport(node.environment().metadata(), security);
+        String administrator = AdministratorImport.name(options.conf());
+        switch (options.config().usersFileMode()) {
+            case ADDITIVE -> usersImport.addAndReport(file, administrator, scheduler::execute);
+            case AUTHORITATIVE -> usersImport.replaceAll(file, administrator);
+        }
+    }
+
+    /**
+     * A majority includes a node that agreed to the last import. Release 0.6.0 reports no digest.
+     */
+    private static boolean isAgreed(UsersFile file, ClusterNode cluster) {
+        String own = file.digest();
+        List<String> others =
+                cluster.peers().stream()
+                        .filter(PeerStatus::reachable)
+                        .map(PeerStatus::report)
+                        .filter(Objects::nonNull)
+                        .map(it -> Objects.requireNonNullElse(it.inventory().users(), own))
+                        .toList();
+        return others.size() >= cluster.size() / 2 && others.stream().allMatch(own::equals);
+    }
+
+    /**
+     * Returns null to import nothing. A member is elected long after its start, so it reads the
+     * file again.
+     */
+    private @Nullable UsersFile currentFile() {
+        ConfigDirectory conf = options.conf();
+        if (node.cluster() == null || conf == null) {
+            return options.users();
+        }
+        try {
+            UsersFile current = conf.users();
+            options.checkUsersFile(current);
+            return current;
+        } catch (ConfigException | RefusedException invalid) {
+            LOG.error("The current users.yaml is not applied: {}", invalid.getMessage());
+            // A new cluster without any user would allow everything.
+            return security.hasUsers() ? null : options.users();
+        }
+    }
+}

@@ -1,0 +1,188 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.mortise.kernel.cluster.member.Roster;
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.Metadata.Change;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Broker.Endpoint;
+import io.mortise.spi.broker.Broker.Node;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The registered broker nodes: their leases in the metadata and, on the active node, their last
+ * reports. Thread-safe.
+ */
+public final class BrokerLeases {
+    private static final int FIRST_ID = 1_000;
+    private static final int MAX_NODES = 64;
+    private static final DefinitionKey KEY = new DefinitionKey(ClusterDefinitions.OWNER, "brokers");
+
+    /** While it exists, its node may hold sessions. */
+    public record Lease(int id, String token, String version, int maxFeatureLevel) {}
+
+    /** The load and the endpoints in a broker node's heartbeat. */
+    public record Report(
+            boolean ready,
+            int connections,
+            int relayedConnections,
+            int sessions,
+            List<Endpoint> endpoints) {}
+
+    /** A node as the admin API shows it. The last fields are null without a current report. */
+    public record Status(
+            int id,
+            String version,
+            @Nullable Boolean ready,
+            @Nullable Integer connections,
+            @Nullable Integer relayedConnections,
+            @Nullable Integer sessions,
+            List<Endpoint> endpoints) {}
+
+    private final Metadata metadata;
+    private final Map<Integer, Report> reports = new ConcurrentSkipListMap<>();
+
+    BrokerLeases(Metadata metadata) {
+        this.metadata = metadata;
+    }
+
+    private static List<Lease> stored(MetadataImage image) {
+        String text = image.definitions().find(KEY);
+        return text == null
+                ? List.of()
+                : List.of(NodeJson.decode(text.getBytes(UTF_8), Lease[].class));
+    }
+
+    public List<Lease> all() {
+        return stored(metadata.image());
+    }
+
+    /** Returns the highest level up to {@code wanted} that all registered nodes support. */
+    static FeatureLevel limit(MetadataImage image, FeatureLevel wanted) {
+        return FeatureLevel.of(
+                stored(image).stream()
+                        .mapToInt(Lease::maxFeatureLevel)
+                        .reduce(wanted.number(), Math::min));
+    }
+
+    /** Stores a lease unless its token has one. The stage fails with a {@link RefusedException}. */
+    public CompletionStage<Lease> register(BrokerHello hello) {
+        return metadata.change(
+                image -> {
+                    List<Lease> leases = stored(image);
+                    Optional<Lease> known =
+                            leases.stream().filter(it -> it.token.equals(hello.token())).findAny();
+                    if (known.isPresent()) {
+                        return new Change<>(List.of(), known.get());
+                    }
+                    check(image.featureLevel(), hello, leases.size());
+                    var lease =
+                            new Lease(
+                                    freeId(leases, ClusterDefinitions.roster(image)),
+                                    hello.token(),
+                                    hello.version(),
+                                    hello.maxFeatureLevel());
+                    return new Change<>(
+                            put(Stream.concat(leases.stream(), Stream.of(lease))), lease);
+                });
+    }
+
+    private static void check(FeatureLevel level, BrokerHello hello, int registered) {
+        if (!level.includes(FeatureLevel.BROKER_NODES)) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "broker nodes need feature level "
+                            + FeatureLevel.BROKER_NODES.number()
+                            + ". First upgrade and start all members");
+        }
+        if (hello.maxFeatureLevel() < level.number()) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "the cluster has feature level " + level.number() + ". Upgrade this node");
+        }
+        if (registered >= MAX_NODES) {
+            throw new RefusedException(
+                    Reason.QUOTA_EXCEEDED,
+                    "the cluster has " + MAX_NODES + " broker nodes, which is the limit");
+        }
+    }
+
+    private static int freeId(List<Lease> leases, @Nullable Roster members) {
+        return IntStream.iterate(FIRST_ID, id -> id + 1)
+                .filter(
+                        id ->
+                                leases.stream().noneMatch(it -> it.id == id)
+                                        && (members == null || members.find(id) == null))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Removes a lease. */
+    public CompletionStage<?> end(Lease lease) {
+        return metadata.change(
+                image ->
+                        new Change<>(
+                                put(stored(image).stream().filter(it -> !it.equals(lease))), true));
+    }
+
+    private static List<MetadataRecord> put(Stream<Lease> leases) {
+        return List.of(
+                new DefinitionPut(
+                        KEY.plugin(),
+                        KEY.name(),
+                        new String(
+                                NodeJson.encode(
+                                        leases.sorted(Comparator.comparingInt(Lease::id)).toList()),
+                                UTF_8)));
+    }
+
+    /** Sets a node's report, or removes it for null. */
+    public void report(int id, @Nullable Report report) {
+        reports.compute(id, (_, _) -> report);
+    }
+
+    /** Returns the nodes that accept clients. */
+    public List<Node> serving() {
+        return reports.entrySet().stream()
+                .filter(it -> it.getValue().ready)
+                .map(it -> new Node(it.getKey(), it.getValue().endpoints))
+                .toList();
+    }
+
+    public List<Status> status() {
+        return all().stream().map(it -> status(it, reports.get(it.id))).toList();
+    }
+
+    private static Status status(Lease lease, @Nullable Report report) {
+        return report == null
+                ? new Status(lease.id, lease.version, null, null, null, null, List.of())
+                : new Status(
+                        lease.id,
+                        lease.version,
+                        report.ready,
+                        report.connections,
+                        report.relayedConnections,
+                        report.sessions,
+                        report.endpoints);
+    }
+}

@@ -1,0 +1,144 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+
+import io.mortise.kernel.cluster.member.Roster;
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
+import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
+import io.mortise.kernel.metadata.MetadataRecord.FeatureLevelRaised;
+import io.mortise.kernel.metadata.MetadataRecord.PartitionPut;
+import io.mortise.kernel.metadata.PartitionEntry;
+import io.mortise.kernel.metadata.PluginDefinitions;
+import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.kernel.topic.TopicPolicy;
+import io.mortise.spi.Registration;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The cluster's own metadata entries: its roster and its section {@code topics}. */
+public final class ClusterDefinitions {
+    /** It is not a valid plugin id, so no plugin sees these definitions. */
+    static final String OWNER = "$cluster";
+
+    private static final String ROSTER = "members";
+    private static final String TOPICS = "topics";
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+
+    private ClusterDefinitions() {}
+
+    static @Nullable Roster roster(MetadataImage image) {
+        String text = image.definitions().find(new DefinitionKey(OWNER, ROSTER));
+        return text == null ? null : Roster.parse(text);
+    }
+
+    static MetadataRecord put(Roster roster) {
+        return new DefinitionPut(OWNER, ROSTER, roster.toJson());
+    }
+
+    /** Passes the stored roster and each later one to a listener, which must not block. */
+    static Registration onRoster(Metadata metadata, Consumer<Roster> listener) {
+        return follow(metadata, ROSTER, text -> listener.accept(Roster.parse(text)));
+    }
+
+    static @Nullable String topicsText(MetadataImage image) {
+        return image.definitions().find(new DefinitionKey(OWNER, TOPICS));
+    }
+
+    static MetadataRecord putTopics(String text) {
+        return new DefinitionPut(OWNER, TOPICS, text);
+    }
+
+    /** Returns the stored form of a section, which is equal for equal sections. */
+    public static String text(TopicPolicy topics) {
+        return JSON.valueToTree(topics).toString();
+    }
+
+    /** Returns the cluster's section, or this node's while the cluster has none. */
+    public static TopicPolicy topics(MetadataImage image, TopicPolicy own) {
+        String text = topicsText(image);
+        return text == null ? own : parseTopics(text);
+    }
+
+    /** Like {@link #onRoster}, for the section {@code topics}. */
+    public static Registration onTopics(Metadata metadata, Consumer<TopicPolicy> listener) {
+        return follow(metadata, TOPICS, text -> listener.accept(parseTopics(text)));
+    }
+
+    private static TopicPolicy parseTopics(String text) {
+        try {
+            return JSON.readValue(text, TopicPolicy.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Registration follow(
+            Metadata metadata, String wanted, Consumer<String> listener) {
+        return new PluginDefinitions(metadata, OWNER)
+                .onChange(
+                        (name, text) -> {
+                            if (name.equals(wanted) && text != null) {
+                                listener.accept(text);
+                            }
+                        });
+    }
+
+    /**
+     * Returns the records after which restored or recovered data cannot pass for its old group's.
+     */
+    public static List<MetadataRecord> removal(MetadataImage image) {
+        List<MetadataRecord> records = new ArrayList<>();
+        image.definitions()
+                .forEach(
+                        (key, _) -> {
+                            if (key.plugin().equals(OWNER)
+                                    || key.plugin().equals(NodeRegistry.OWNER)) {
+                                records.add(new DefinitionRemoved(key.plugin(), key.name()));
+                            }
+                        });
+        return records;
+    }
+
+    /** Returns the records that turn a single node's metadata into a cluster's. */
+    public static List<MetadataRecord> founding(
+            MetadataImage image, Roster roster, TopicPolicy topics) {
+        List<MetadataRecord> records =
+                new ArrayList<>(
+                        List.of(
+                                new FeatureLevelRaised(FeatureLevel.LATEST.number()),
+                                put(roster),
+                                putTopics(text(topics))));
+        // Other nodes would not open a partition that names this one, and would drop its batches.
+        for (TopicEntry topic : image.topics().values()) {
+            for (PartitionEntry row : topic.partitions()) {
+                if (row.leader() != PartitionEntry.ACTIVE_NODE) {
+                    records.add(
+                            new PartitionPut(
+                                    topic.id().uuid(),
+                                    row.partition(),
+                                    PartitionEntry.ACTIVE_NODE,
+                                    PartitionEntry.ACTIVE_NODE,
+                                    row.shard(),
+                                    row.leaderEpoch()));
+                }
+            }
+        }
+        return records;
+    }
+}

@@ -1,0 +1,80 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.cluster;
+
+import io.mortise.kernel.cluster.member.NodeReport;
+import io.mortise.kernel.cluster.member.PeerStatus;
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Raises the cluster's feature level when all members support a higher one. Thread-safe. */
+final class FeatureLevelRaiser {
+    private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelRaiser.class);
+
+    private final Metadata metadata;
+    private CompletableFuture<?> raising = CompletableFuture.completedFuture(null);
+
+    FeatureLevelRaiser(Metadata metadata) {
+        this.metadata = metadata;
+    }
+
+    /**
+     * Proposes the level that this node and all others support. Only the active node calls this.
+     *
+     * @return a stage that completes when the level is in effect
+     */
+    synchronized CompletionStage<?> raise(List<PeerStatus> others) {
+        FeatureLevel supported = supportedBy(others);
+        if (!metadata.featureLevel().includes(supported)) {
+            supported = BrokerLeases.limit(metadata.image(), supported);
+        }
+        if (raising.isDone() && !metadata.featureLevel().includes(supported)) {
+            raising =
+                    metadata.raiseFeatureLevel(supported)
+                            .thenAccept(
+                                    it -> LOG.info("The cluster has feature level {}", it.number()))
+                            .toCompletableFuture();
+        }
+        return raising;
+    }
+
+    /** An unreachable node may return with an earlier release than it last reported. */
+    static FeatureLevel supportedBy(List<PeerStatus> others) {
+        int level = FeatureLevel.LATEST.number();
+        for (PeerStatus peer : others) {
+            NodeReport report = peer.report();
+            level =
+                    Math.min(
+                            level,
+                            peer.reachable() && report != null ? report.maxFeatureLevel() : 1);
+        }
+        return FeatureLevel.of(level);
+    }
+
+    /** Refuses a feature below its level, and names the nodes that keep the level down. */
+    static void require(
+            Metadata metadata, FeatureLevel level, String feature, List<PeerStatus> others) {
+        if (!metadata.featureLevel().includes(level)) {
+            throw new RefusedException(
+                    Reason.UNSUPPORTED,
+                    "%s needs feature level %d. First upgrade and start the nodes %s"
+                            .formatted(
+                                    feature,
+                                    level.number(),
+                                    others.stream()
+                                            .filter(it -> !supportedBy(List.of(it)).includes(level))
+                                            .map(PeerStatus::nodeId)
+                                            .toList()));
+        }
+    }
+}

@@ -1,0 +1,155 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.connector;
+
+import io.mortise.kernel.connector.SinkPositions.Position;
+import io.mortise.kernel.connector.SourceTopics.UnroutableRecordException;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.metadata.ConnectorDefinition;
+import io.mortise.kernel.metadata.FeatureLevel;
+import io.mortise.kernel.position.Transaction;
+import io.mortise.kernel.position.TransactionalProducer;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.connector.ProcessorConnector;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
+import io.mortise.spi.connector.SourceRecord;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Commits a processor task's records, state and input positions atomically. Confined to the task's
+ * thread; methods block.
+ *
+ * <p>State and positions are part of the one record that decides the transaction. A failed commit
+ * may still have taken effect, so the task continues only after {@link #recover} has waited for the
+ * outcome. The transaction begins after the task has returned, so a slow task blocks no reader.
+ */
+final class ProcessorCommit implements AutoCloseable {
+    private final TaskGroup group;
+    private final ConnectorDefinition definition;
+    private final long epoch;
+    private final List<String> outputs;
+    private final SourceTopics topics;
+    private final TransactionalProducer producer;
+    private final ProcessorState state;
+    private final ProcessorOutput output;
+    private final TaskCounts counts;
+
+    /** The partition of each record in the output. */
+    private final List<Partition> places = new ArrayList<>();
+
+    ProcessorCommit(TaskGroup group, ProcessorConnector connector, long epoch, TaskCounts counts) {
+        this.group = group;
+        this.definition = group.definition();
+        this.epoch = epoch;
+        this.outputs = List.copyOf(connector.outputs(group.settings().connector()));
+        this.topics =
+                new SourceTopics(
+                        group.services().topics(), definition.tenant(), List.of(), _ -> Map.of());
+        this.producer =
+                group.services()
+                        .transactions()
+                        .producer(definition.tenant(), definition.name(), epoch);
+        this.state = new ProcessorState(definition.name(), group.stateSignature());
+        this.counts = counts;
+        List<String> counters = List.copyOf(connector.counters(group.settings().connector()));
+        counters.forEach(counts::register);
+        this.output = new ProcessorOutput(outputs, counters, state, this::place);
+    }
+
+    ProcessorOutput output() {
+        return output;
+    }
+
+    /**
+     * Returns to the last commit. Afterwards the task's stored positions are those of that commit.
+     */
+    void recover() throws InterruptedException {
+        if (group.hasState() && !group.featureLevel().includes(FeatureLevel.MEMBERSHIP)) {
+            throw new RefusedException(
+                    Reason.NOT_READY,
+                    "a processor with state needs feature level "
+                            + FeatureLevel.MEMBERSHIP.number()
+                            + ": upgrade all nodes of the cluster");
+        }
+        output.take();
+        output.takeIncrements();
+        places.clear();
+        state.load(group.kept(epoch));
+        requireOutputs();
+    }
+
+    /** Creates missing outputs. If that is refused, the task waits: no record is at fault. */
+    private void requireOutputs() throws InterruptedException {
+        topics.lookAgain();
+        for (String name : outputs) {
+            try {
+                topics.topic(name);
+            } catch (UnroutableRecordException e) {
+                throw new RefusedException(Reason.NOT_READY, unwritable(name, e));
+            }
+        }
+    }
+
+    private void place(SourceRecord record) {
+        try {
+            if (places.isEmpty()) {
+                requireOutputs();
+            }
+            places.add(topics.place(record));
+        } catch (UnroutableRecordException e) {
+            throw new IllegalArgumentException(unwritable(record.topic(), e), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RefusedException(Reason.SHUTTING_DOWN, "interrupted");
+        }
+    }
+
+    private static String unwritable(String topic, UnroutableRecordException cause) {
+        return "cannot write to topic " + topic + ": " + cause.getMessage();
+    }
+
+    /** Commits the output with the positions that have moved, unless nothing has changed. */
+    void commit(Map<SinkPartition, Position> moved) throws InterruptedException {
+        Map<String, @Nullable String> changes = state.applyChanges();
+        changes.putAll(new SinkPositions(group).texts(moved));
+        List<SourceRecord> records = output.take();
+        if (!records.isEmpty()) {
+            write(records, changes);
+            places.clear();
+        } else if (!changes.isEmpty()) {
+            TaskGroup.await(
+                    group.services()
+                            .positions()
+                            .write(definition.tenant(), definition.name(), epoch, changes));
+        }
+        output.takeIncrements().forEach(counts::add);
+    }
+
+    private void write(List<SourceRecord> records, Map<String, @Nullable String> changes)
+            throws InterruptedException {
+        Transaction transaction = TaskGroup.await(producer.begin());
+        try (var appends = new SourceAppends(transaction, group.plugin().clock().wallMillis())) {
+            TaskGroup.await(
+                    transaction.enlist(places.stream().distinct().map(PartitionKey::of).toList()));
+            for (int i = 0; i < records.size(); i++) {
+                appends.add(places.get(i), records.get(i));
+            }
+            appends.finish();
+            TaskGroup.await(transaction.commit(changes));
+        } finally {
+            transaction.abort(); // No effect after a commit.
+        }
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+    }
+}

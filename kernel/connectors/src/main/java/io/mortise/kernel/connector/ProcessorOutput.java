@@ -1,0 +1,137 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.connector;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.Output;
+import io.mortise.spi.connector.SourceRecord;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+/**
+ * The runtime's {@link Output}, which holds a task's effects until they are taken. Not thread-safe.
+ */
+final class ProcessorOutput implements Output {
+    /** No further record is accepted once this much waits for a commit. */
+    private static final long MAX_PENDING_BYTES = 64 << 20;
+
+    private final List<String> topics;
+    private final List<String> counters;
+    private final Map<String, Long> increments = new HashMap<>();
+    private final ProcessorState state;
+    private final Consumer<SourceRecord> admission;
+    private List<SourceRecord> emitted = new ArrayList<>();
+    private long pendingBytes;
+    private Input input = Input.MORE;
+
+    /** What follows the records that a task has received. */
+    enum Input {
+        MORE,
+        CAUGHT_UP,
+        /** A trial run has no more records. */
+        ENDED
+    }
+
+    /**
+     * Creates an output.
+     *
+     * @param topics the topics that the task may emit to
+     * @param counters the counters that the task may increment
+     * @param admission receives each emitted record, and throws to refuse it
+     */
+    ProcessorOutput(
+            List<String> topics,
+            List<String> counters,
+            ProcessorState state,
+            Consumer<SourceRecord> admission) {
+        this.topics = topics;
+        this.counters = counters;
+        this.state = state;
+        this.admission = admission;
+    }
+
+    @Override
+    public void emit(SourceRecord record) {
+        if (!topics.contains(record.topic())) {
+            throw new IllegalStateException(
+                    "topic " + record.topic() + " is not among the processor's outputs " + topics);
+        }
+        if (record.position() != null) {
+            throw new IllegalStateException("an emitted record must not have a position");
+        }
+        if (pendingBytes >= MAX_PENDING_BYTES) {
+            throw new RefusedException(
+                    Reason.INVALID_CONFIG,
+                    "the output of one batch exceeds "
+                            + MAX_PENDING_BYTES
+                            + " bytes: lower batch.max.records");
+        }
+        admission.accept(record);
+        emitted.add(record);
+        pendingBytes += SinkBatch.sizeOf(record.key(), record.value(), record.headers());
+    }
+
+    @Override
+    public void increment(String counter) {
+        if (!counters.contains(counter)) {
+            throw new IllegalStateException(
+                    counter + " is not among the processor's counters " + counters);
+        }
+        increments.merge(counter, 1L, Long::sum);
+    }
+
+    @Override
+    public Map<String, String> state() {
+        return state.committed();
+    }
+
+    @Override
+    public void setState(String key, @Nullable String value) {
+        state.set(key, value);
+    }
+
+    @Override
+    public boolean caughtUp() {
+        return input == Input.CAUGHT_UP;
+    }
+
+    @Override
+    public boolean endOfInput() {
+        return input == Input.ENDED;
+    }
+
+    /** Calls a task's {@code flush} or {@code finish}, during which it can ask what follows. */
+    void flush(Callable<?> flush, Input following) throws Exception {
+        input = following;
+        try {
+            if (flush.call() != null) {
+                throw new IllegalStateException("a processor's flush and finish must return null");
+            }
+        } finally {
+            input = Input.MORE;
+        }
+    }
+
+    /** Removes and returns the increments, by counter. */
+    Map<String, Long> takeIncrements() {
+        Map<String, Long> taken = Map.copyOf(increments);
+        increments.clear();
+        return taken;
+    }
+
+    /** Removes and returns the emitted records. */
+    List<SourceRecord> take() {
+        List<SourceRecord> taken = emitted;
+        emitted = new ArrayList<>();
+        pendingBytes = 0;
+        return taken;
+    }
+}

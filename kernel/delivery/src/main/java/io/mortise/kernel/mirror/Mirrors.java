@@ -1,0 +1,170 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.mirror;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Uplink;
+import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.record.OrderStamp;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Partition.EpochEnd;
+import io.mortise.spi.broker.Topic;
+import io.mortise.spi.plugin.Metrics;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The mirrors of a broker node, and their cache of batches. Confined to the streams' event loop.
+ */
+public final class Mirrors {
+    /** Bounds the time for which the cache shows records that compaction has removed. */
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int CHUNK_OVERHEAD_BYTES = 256;
+
+    private record Cached(MirrorPartition mirror, Chunk chunk, long sinceNanos) {
+        long sizeBytes() {
+            return CHUNK_OVERHEAD_BYTES + (long) chunk.bytes().readableBytes();
+        }
+    }
+
+    final Uplink.Lane reads;
+
+    /** The requests that may wait for an object store. */
+    final Uplink.Lane slowReads;
+
+    private final DeliveryServices services;
+    private final Consumer<Partition> opened;
+    private final long maxCacheBytes;
+    private final Metrics.Counter received;
+    private final ArrayDeque<Cached> cache = new ArrayDeque<>();
+    private long cacheBytes;
+
+    /**
+     * Creates an empty set of mirrors.
+     *
+     * @param opened makes a new mirror the partition of its topic
+     */
+    public Mirrors(
+            DeliveryServices services,
+            Uplink uplink,
+            Consumer<Partition> opened,
+            long maxCacheBytes,
+            Metrics metrics) {
+        this.services = services;
+        this.opened = opened;
+        this.maxCacheBytes = maxCacheBytes;
+        this.reads = uplink.lane(16);
+        this.slowReads = uplink.lane(8);
+        this.received =
+                metrics.counter(
+                        "mortise_mirror_received_bytes_total",
+                        "Bytes of batches that a broker node has received");
+    }
+
+    /** Applies the offsets that arrive on a stream. */
+    public void follow(NodeStream stream) {
+        stream.on(Op.OFFSETS, (body, _) -> apply(stream, body));
+    }
+
+    /**
+     * Takes the steps of a local append in the same order, so that feeds which run meanwhile merge
+     * correctly: the batches are pending, their stamps are issued, and then they are visible.
+     */
+    private void apply(NodeStream stream, ByteBuf frame) {
+        long issued = frame.readLong();
+        List<Runnable> showing = new ArrayList<>();
+        while (frame.isReadable()) {
+            PartitionKey key = PartitionKey.read(frame);
+            LogBounds bounds = LogBounds.read(frame);
+            List<EpochEnd> epochs =
+                    frame.readBoolean()
+                            ? null
+                            : Wire.getList(frame, in -> new EpochEnd(in.readInt(), in.readLong()));
+            MirrorPartition mirror = find(key, bounds, epochs);
+            while (epochs == null && frame.readBoolean()) {
+                Chunk chunk = Chunk.read(frame);
+                if (mirror != null) {
+                    pushed(stream, mirror, chunk);
+                }
+            }
+            if (mirror != null) {
+                expect(mirror, bounds, epochs != null);
+                showing.add(() -> mirror.show(bounds, epochs));
+            }
+        }
+        services.order().follow(issued);
+        showing.forEach(Runnable::run);
+    }
+
+    /** Returns null if the topic has been deleted. */
+    private @Nullable MirrorPartition find(
+            PartitionKey key, LogBounds bounds, @Nullable List<EpochEnd> epochs) {
+        Topic topic = services.topics().find(key.topic());
+        if (topic == null) {
+            return null;
+        }
+        if (topic.partition(key.index()) instanceof MirrorPartition known) {
+            return known;
+        }
+        // Like a local log, it appears with the end that it had when its leadership began.
+        long begun = requireNonNull(epochs).isEmpty() ? 0 : epochs.getFirst().endOffset();
+        var mirror =
+                new MirrorPartition(
+                        this, services.order().of(topic, key.index()), bounds.upTo(begun), epochs);
+        opened.accept(mirror);
+        return mirror;
+    }
+
+    private void expect(MirrorPartition mirror, LogBounds bounds, boolean first) {
+        if (first || mirror.highWatermark() == 0) {
+            services.order().announce(mirror.stamps());
+        }
+        if (first) { // An earlier leader may have stamped the batches that this node has missed.
+            mirror.stamps().expect(OrderStamp.NONE, Math.max(bounds.end(), bounds.stampedEnd()));
+        } else {
+            mirror.stamps().expect(services.order().issued(), bounds.stampedEnd());
+        }
+    }
+
+    private void pushed(NodeStream stream, MirrorPartition mirror, Chunk chunk) {
+        add(mirror, chunk);
+        if (mirror.isUnread(services.clock().nanoTime())) {
+            stream.send(Op.UNWATCH, PartitionKey.of(mirror).write(Wire.body()));
+        }
+    }
+
+    void add(MirrorPartition mirror, Chunk chunk) {
+        received.add(chunk.bytes().readableBytes());
+        var cached = new Cached(mirror, chunk, services.clock().nanoTime());
+        mirror.chunks().add(chunk);
+        cache.add(cached);
+        cacheBytes += cached.sizeBytes();
+        evict();
+    }
+
+    /** Drops the oldest batches. Also called periodically. */
+    public void evict() {
+        long now = services.clock().nanoTime();
+        while (!cache.isEmpty()
+                && (cacheBytes > maxCacheBytes
+                        || now - cache.element().sinceNanos > MAX_AGE_NANOS)) {
+            Cached oldest = cache.remove();
+            cacheBytes -= oldest.sizeBytes();
+            oldest.mirror.chunks().remove(oldest.chunk);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Shows the committed part of the active node's logs on a broker node, in their append order.
+ *
+ * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.message}, {@code
+ * delivery.read}, {@code link}, {@code partition.callback}, {@code postings}, {@code record}.
+ * Tested by {@code BrokerNodesTest}.
+ */
+@NullMarked
+package io.mortise.kernel.mirror;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.plugin;
+
+import io.mortise.kernel.metadata.PluginEntry;
+import io.mortise.spi.RefusedException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/** The other members of a cluster, as the plugin host needs them. The methods may block. */
+public interface BundlePeers {
+    /**
+     * The state of a plugin on one node.
+     *
+     * @param state a {@link PluginState}, {@code ABSENT}, or {@code UNKNOWN} if the node does not
+     *     report it
+     */
+    record NodeState(int id, @Nullable String version, String state, @Nullable String reason) {}
+
+    /** Stores a bundle that another node sends. */
+    interface Receiver {
+        /** Returns null if the bundle is not the wanted one. */
+        @Nullable BundleFile receive(InputStream jar, byte @Nullable [] signature)
+                throws IOException;
+    }
+
+    /** Throws a {@link RefusedException} unless all members follow changes of plugins. */
+    void requireSupport();
+
+    /**
+     * Has each reachable member fetch and check a bundle.
+     *
+     * @throws RefusedException if one refuses it, or no majority has it
+     */
+    void stage(PluginEntry entry);
+
+    /** Waits for a limited time until the members in sync have followed the last change. */
+    void awaitFollowers();
+
+    /**
+     * Fetches a bundle from any member.
+     *
+     * @throws RefusedException if no reachable member has it
+     */
+    BundleFile fetch(String hash, Receiver receiver);
+
+    /** Returns the state of a plugin on every member. */
+    List<NodeState> states(PluginStatus own);
+
+    /** Returns true if this node's metadata is current. */
+    boolean isInSync();
+
+    /** Returns true if this node runs plugins of a kind, and so needs their jars. */
+    default boolean runs(String kind) {
+        return true;
+    }
+}

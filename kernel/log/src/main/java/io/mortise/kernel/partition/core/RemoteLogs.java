@@ -1,0 +1,28 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.core;
+
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.tier.RemoteRoot;
+import io.mortise.spi.LogId;
+import io.mortise.spi.tiered.RemoteLog;
+
+import java.io.IOException;
+import java.util.concurrent.CompletionStage;
+
+/** The object store, as the partitions of a node use it. Thread-safe; the methods do not block. */
+public interface RemoteLogs {
+    /**
+     * Returns the version of a log that a root names.
+     *
+     * @throws IOException if a plugin that is needed does not run
+     */
+    RemoteLog open(LogId id, RemoteRoot root) throws IOException;
+
+    /** Makes the start offset of a single node's tiered log durable, in its root. */
+    CompletionStage<?> commitStart(LogId id, long offset);
+
+    /** Reports a failed read to the operator. */
+    void readFailed(PartitionInfo log, IOException cause);
+}

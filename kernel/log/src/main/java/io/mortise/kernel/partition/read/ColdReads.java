@@ -1,0 +1,141 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.partition.read;
+
+import io.mortise.kernel.partition.core.LogStateMachine;
+import io.mortise.kernel.partition.core.PartitionContext;
+import io.mortise.kernel.partition.engine.ContiguousAppends;
+import io.mortise.kernel.tier.RemoteRoot;
+import io.mortise.spi.Reason;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.record.BatchHeader;
+import io.mortise.spi.storage.CorruptLogException;
+import io.mortise.spi.storage.LogExtent;
+import io.mortise.spi.storage.LogSlice;
+import io.mortise.spi.tiered.RemoteLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+
+/**
+ * Reads the part of a partition that is only in the object store. Thread-safe; the methods block.
+ */
+final class ColdReads {
+    private interface Query<T extends @Nullable Object> {
+        T run(RemoteLog remote, RemoteRoot root) throws IOException;
+    }
+
+    private final LogStateMachine log;
+    private final PartitionContext context;
+
+    ColdReads(LogStateMachine log, PartitionContext context) {
+        this.log = log;
+        this.context = context;
+    }
+
+    /**
+     * Reads at least one batch.
+     *
+     * @param limit above {@code offset}, and at most the local start offset
+     * @throws RefusedException with the refusal to pass to the reader
+     */
+    LogSlice read(long offset, long limit, int maxBytes) {
+        return new Slice(
+                run(
+                        offset,
+                        (remote, root) -> {
+                            requireInStore(root, offset, limit);
+                            ByteBuffer batches = remote.read(offset, limit, maxBytes);
+                            long gapEnd =
+                                    Math.min(
+                                            Math.min(limit, root.end()),
+                                            offset + Integer.MAX_VALUE);
+                            return batches.hasRemaining()
+                                    ? batches
+                                    : ContiguousAppends.withoutRecords(
+                                            offset, gapEnd, log.epochAt(offset));
+                        }));
+    }
+
+    private void requireInStore(RemoteRoot root, long offset, long limit)
+            throws CorruptLogException {
+        if (offset < root.start() || (offset >= root.end() && context.isReplicated())) {
+            throw new RefusedException(
+                    Reason.BUSY, log.info().label() + ": the start offset is changing. Try again");
+        }
+        if (offset >= root.end()) {
+            throw new CorruptLogException(
+                    "the storage engine has lost records before they were uploaded",
+                    "",
+                    root.end(),
+                    limit);
+        }
+    }
+
+    /** See {@link RemoteLog#findBlock}. */
+    @Nullable LogExtent findBlock(long offset, long timestampMillis) {
+        if (log.info().remoteRoot().manifest().maxTimestamp() < timestampMillis) {
+            return null;
+        }
+        return this.<@Nullable LogExtent>run(
+                offset, (remote, _) -> remote.findBlock(offset, timestampMillis));
+    }
+
+    /** Repeats a query if a newer root has made one of its objects obsolete. */
+    private <T extends @Nullable Object> T run(long offset, Query<T> query) {
+        while (true) {
+            RemoteRoot root = log.info().remoteRoot();
+            try {
+                return query.run(context.remoteLogs().open(log.info().logId(), root), root);
+            } catch (CorruptLogException e) {
+                context.damage().foundInStore(log.info().logId(), log.toString(), offset, e);
+                throw new RefusedException(
+                        Reason.CORRUPT,
+                        "%s is damaged at offset %d. 'mortise remote check' names the damaged objects"
+                                .formatted(log.info().label(), offset));
+            } catch (IOException e) {
+                if (!(e instanceof NoSuchFileException) || root.equals(log.info().remoteRoot())) {
+                    context.remoteLogs().readFailed(log.info(), e);
+                    throw new RefusedException(
+                            Reason.REMOTE_UNAVAILABLE,
+                            "%s: offset %d cannot be read from the object store. Try again; 'mortise remote status' shows the cause"
+                                    .formatted(log.info().label(), offset));
+                }
+            }
+        }
+    }
+
+    private record Slice(ByteBuffer batches) implements LogSlice {
+        @Override
+        public long baseOffset() {
+            return BatchHeader.baseOffset(batches, batches.position());
+        }
+
+        @Override
+        public long nextOffset() {
+            int last = batches.position();
+            for (int at = last; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+                last = at;
+            }
+            return BatchHeader.lastOffset(batches, last) + 1;
+        }
+
+        @Override
+        public int sizeInBytes() {
+            return batches.remaining();
+        }
+
+        @Override
+        public List<LogSlice.Part> parts() {
+            return List.of(new LogSlice.Memory(batches));
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,85 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.metadata;
+
+/**
+ * The sets of stored and transmitted formats. The nodes of a cluster are upgraded one at a time, so
+ * each writes only the formats of the level that all support. A change that adds a format adds a
+ * level, and lists it in docs/internals/cluster-formats.md.
+ */
+public enum FeatureLevel {
+    /** The formats of release 0.6.0. */
+    INITIAL(1, 3),
+    /** The metadata stores the level. */
+    STORED_LEVEL(2, 4),
+    /** A sink with positions in its target stores the leader epochs that it has exported. */
+    SINK_EPOCHS(3, 4),
+
+    /**
+     * A session stores which of its filters were requested with a replay, and a delayed message may
+     * be retained.
+     */
+    MQTT_PREFIXES(4, 4),
+
+    /**
+     * The members can change, and the metadata has them and the section {@code topics}. Nodes fetch
+     * installed plugins from each other. The Kafka source's positions have leader epochs.
+     */
+    MEMBERSHIP(5, 4),
+
+    /**
+     * Topics can be tiered: the metadata has roots and claims, and the object store its first
+     * format.
+     */
+    REMOTE_STORAGE(6, 4),
+
+    /**
+     * Broker nodes can register: the metadata has their leases, and the peer link their streams.
+     */
+    BROKER_NODES(7, 4),
+
+    /** The metadata has tenants, groups of users and quotas. */
+    TENANTS_GROUPS_AND_QUOTAS(8, 4);
+
+    /** The highest level that this release supports. */
+    public static final FeatureLevel LATEST = values()[values().length - 1];
+
+    private final int number;
+    private final int formatVersion;
+
+    FeatureLevel(int number, int formatVersion) {
+        this.number = number;
+        this.formatVersion = formatVersion;
+    }
+
+    /**
+     * Returns the level with a number.
+     *
+     * @throws IllegalArgumentException if this release does not support it
+     */
+    public static FeatureLevel of(int number) {
+        for (FeatureLevel level : values()) {
+            if (level.number == number) {
+                return level;
+            }
+        }
+        throw new IllegalArgumentException(
+                "the cluster has feature level %d, but this release supports %d and below. Upgrade this node"
+                        .formatted(number, LATEST.number));
+    }
+
+    public int number() {
+        return number;
+    }
+
+    /** Returns the format version of a data directory and of a backup at this level. */
+    public int formatVersion() {
+        return formatVersion;
+    }
+
+    /** Returns true if the formats of {@code other} may be written at this level. */
+    public boolean includes(FeatureLevel other) {
+        return number >= other.number;
+    }
+}

@@ -1,0 +1,136 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.remote;
+
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.kernel.partition.core.RemoteLogs;
+import io.mortise.kernel.partition.settings.PartitionInfo;
+import io.mortise.kernel.tier.RemoteRoot;
+import io.mortise.spi.LogId;
+import io.mortise.spi.Registration;
+import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.tiered.RemoteLog;
+import io.mortise.spi.tiered.Tier;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The object store and the roots, as every node uses them in any role. Thread-safe. */
+public final class RemoteAccess implements RemoteLogs {
+    private static final long READ_FAULT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private record ReadFault(String message, long nanos) {}
+
+    private final Metadata metadata;
+    private final Clock clock;
+    private final MonitoredStore store;
+    private final Supplier<String> absence;
+    private volatile @Nullable Tier tier;
+    private volatile @Nullable ReadFault readFault;
+
+    /**
+     * Creates the access without its plugins.
+     *
+     * @param absence explains why one of them is not attached
+     */
+    public RemoteAccess(Metadata metadata, Clock clock, Metrics metrics, Supplier<String> absence) {
+        this.metadata = metadata;
+        this.clock = clock;
+        this.absence = absence;
+        this.store = new MonitoredStore(clock, metrics, absence);
+    }
+
+    public MonitoredStore store() {
+        return store;
+    }
+
+    Metadata metadata() {
+        return metadata;
+    }
+
+    /** Uses a tier until the result is closed. */
+    public Registration attach(Tier opened) {
+        tier = opened;
+        return () -> tier = null;
+    }
+
+    Tier tier() throws IOException {
+        Tier now = tier;
+        if (now == null) {
+            throw new IOException(absence.get());
+        }
+        return now;
+    }
+
+    @Override
+    public RemoteLog open(LogId id, RemoteRoot root) throws IOException {
+        return tier().log(StoreKeys.ofPartition(id.topicId(), id.partition()), root.manifest());
+    }
+
+    @Override
+    public CompletionStage<?> commitStart(LogId id, long offset) {
+        return commit(id, (_, root) -> root.advanceStart(offset));
+    }
+
+    /** Commits a change of the current root, unless the topic has been deleted. */
+    CompletableFuture<Boolean> commit(
+            LogId id, BiFunction<MetadataImage, RemoteRoot, RemoteRoot> change) {
+        return metadata.change(
+                        image ->
+                                new Metadata.Change<>(
+                                        records(image, id, root -> change.apply(image, root)),
+                                        true))
+                .toCompletableFuture();
+    }
+
+    static List<MetadataRecord> records(
+            MetadataImage image, LogId id, UnaryOperator<RemoteRoot> change) {
+        TopicEntry topic = image.topic(id.topicId());
+        if (topic == null) {
+            return List.of();
+        }
+        RemoteRoot changed = change.apply(topic.root(id.partition()));
+        return changed.equals(topic.root(id.partition()))
+                ? List.of()
+                : List.of(MetadataRecord.RemoteRootPut.of(id.topicId(), id.partition(), changed));
+    }
+
+    @Override
+    public void readFailed(PartitionInfo log, IOException cause) {
+        if (!(cause instanceof StoreUnavailableException)) {
+            readFault =
+                    new ReadFault(
+                            "readers of " + log + " wait, because " + Tasks.describe(cause),
+                            clock.nanoTime());
+        }
+    }
+
+    /** Describes a recent read that has failed although the store has answered, or returns null. */
+    @Nullable String readFault() {
+        ReadFault fault = readFault;
+        return fault == null || clock.nanoTime() - fault.nanos > READ_FAULT_NANOS
+                ? null
+                : fault.message;
+    }
+
+    /** Returns the size of the batches in the store. */
+    public long storedBytes() {
+        return metadata.image().topics().values().stream()
+                .flatMap(it -> it.roots().values().stream())
+                .mapToLong(it -> it.manifest().bytes())
+                .sum();
+    }
+}

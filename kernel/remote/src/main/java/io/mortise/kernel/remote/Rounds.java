@@ -1,0 +1,221 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.remote;
+
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.RemoteClaims;
+import io.mortise.kernel.partition.TieredLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Visits the tiered partitions that have work, several at a time, and then moves their local start
+ * offsets. Claims are made between two rounds, when no upload is in progress.
+ */
+final class Rounds {
+    private static final int MAX_VISITS = 16;
+
+    private final TierEnvironment environment;
+    private final RemoteAccess access;
+    private final Claims claims;
+    private final Garbage garbage;
+    private final ColdCompactor compactor;
+    private volatile Map<TieredLog, PartitionTask> partitions = Map.of();
+    private volatile @Nullable String unshared;
+    private int objectBytes = Integer.MAX_VALUE;
+    private long nextCheckNanos;
+    private boolean flushDue;
+    private boolean worked;
+
+    Rounds(TierEnvironment environment, Claims claims, Garbage garbage) {
+        this.environment = environment;
+        this.access = environment.access();
+        this.claims = claims;
+        this.garbage = garbage;
+        this.compactor = new ColdCompactor(environment);
+        this.nextCheckNanos = environment.clock().nanoTime();
+    }
+
+    /** Returns the tasks of the last round. Thread-safe. */
+    Collection<PartitionTask> partitions() {
+        return partitions.values();
+    }
+
+    /** Returns why the local disks of a cluster keep uploaded records, or null. Thread-safe. */
+    @Nullable String unshared() {
+        return unshared;
+    }
+
+    /** Returns why a partition is not uploaded or compacted, or null. Thread-safe. */
+    @Nullable String problem() {
+        return partitions().stream()
+                .map(PartitionTask::problem)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(compactor.problem());
+    }
+
+    void requestFlush() {
+        flushDue = true;
+    }
+
+    boolean isFlushed() {
+        return !flushDue && partitions().stream().allMatch(PartitionTask::isFlushed);
+    }
+
+    /** Returns true if the last round had work, so that the next one should follow at once. */
+    boolean worked() {
+        return worked || compactor.worked();
+    }
+
+    CompletionStage<?> run() throws IOException {
+        worked = false;
+        if (claims.held() != null) {
+            objectBytes = access.tier().objectBytes();
+        }
+        long now = environment.clock().nanoTime();
+        boolean check = now - nextCheckNanos >= 0;
+        if (check) {
+            nextCheckNanos = now + environment.options().retentionNanos();
+        }
+        Map<TieredLog, PartitionTask> current = new LinkedHashMap<>();
+        var visits = new Visits();
+        for (TieredLog log : environment.logs().tieredLogs()) {
+            PartitionTask known = partitions.get(log);
+            PartitionTask task =
+                    known == null ? new PartitionTask(log, environment, claims, garbage) : known;
+            current.put(log, task);
+            if (flushDue) {
+                task.requestFlush(objectBytes);
+            } else if (check) {
+                task.requestCheck();
+            }
+            if (task.hasWork(objectBytes)) {
+                visits.waiting.add(task);
+                worked = true;
+            }
+        }
+        flushDue = false;
+        partitions = current;
+        return environment
+                .tasks()
+                .inOrder(
+                        visits::startMore,
+                        this::evict,
+                        () ->
+                                compactor.step(
+                                        claims.held() == null ? List.of() : current.values(),
+                                        objectBytes));
+    }
+
+    /** The visits of one round, within the limits of their number and memory. */
+    private final class Visits {
+        final Deque<PartitionTask> waiting = new ArrayDeque<>();
+        private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+        private int running;
+        private long bytes;
+
+        synchronized CompletionStage<?> startMore() {
+            while (!waiting.isEmpty() && running < MAX_VISITS) {
+                int needed = waiting.getFirst().uploadBytes(objectBytes);
+                if (bytes + needed > environment.uploadBytes()) {
+                    break;
+                }
+                running++;
+                bytes += needed;
+                var _ =
+                        waiting.removeFirst()
+                                .visit(objectBytes, needed)
+                                .thenRunAsync(() -> ended(needed), environment.scheduler()::execute)
+                                .exceptionally(
+                                        failure -> {
+                                            finished.completeExceptionally(failure);
+                                            return null;
+                                        });
+            }
+            if (running == 0) {
+                finished.complete(true);
+            }
+            return finished;
+        }
+
+        private synchronized void ended(int released) {
+            running--;
+            bytes -= released;
+            startMore();
+        }
+    }
+
+    private CompletionStage<?> evict() throws IOException {
+        if (claims.held() == null) {
+            return Tasks.done();
+        }
+        Map<Integer, Long> voters = environment.owner().epochsOfVoters();
+        if (!voters.isEmpty() && !RemoteClaims.of(access.metadata().image()).shared()) {
+            return share(voters);
+        }
+        unshared = null;
+        Map<TieredLog, Long> ends = new LinkedHashMap<>();
+        for (PartitionTask task : partitions()) {
+            long end = task.evictableEnd();
+            if (end > task.log.info().remoteRoot().localStart()) {
+                ends.put(task.log, end);
+            }
+        }
+        if (ends.isEmpty()) {
+            return Tasks.done();
+        }
+        claims.verify();
+        return access.metadata()
+                .change(
+                        image -> {
+                            List<MetadataRecord> records = new ArrayList<>();
+                            ends.forEach(
+                                    (log, end) ->
+                                            records.addAll(
+                                                    RemoteAccess.records(
+                                                            image,
+                                                            log.info().logId(),
+                                                            root ->
+                                                                    log.info()
+                                                                                    .tierSettings()
+                                                                                    .uploads()
+                                                                            ? root
+                                                                                    .advanceLocalStart(
+                                                                                            end)
+                                                                            : root)));
+                            return new Metadata.Change<>(records, true);
+                        })
+                .thenRunAsync(
+                        () -> ends.keySet().forEach(log -> log.local().deleteUploaded()),
+                        environment.scheduler()::execute);
+    }
+
+    /** Equal settings may name a local directory on each node, which would hold the only copy. */
+    private CompletionStage<?> share(Map<Integer, Long> voters) {
+        unshared =
+                voters.entrySet().stream()
+                        .filter(it -> it.getValue() < claims.firstEpoch())
+                        .map(
+                                it ->
+                                        "uploaded records stay on the local disks until node %d has seen the same store"
+                                                .formatted(it.getKey()))
+                        .findFirst()
+                        .orElse(null);
+        return unshared == null ? claims.markShared() : Tasks.done();
+    }
+}

@@ -1,0 +1,119 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.spi.Registration;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.Authenticator;
+import io.mortise.spi.security.Authenticator.GeneratedSecret;
+import io.mortise.spi.security.Principal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/** The plugins' authenticators, in the order in which they are consulted. Thread-safe. */
+final class AuthenticatorChain implements Iterable<ChainLink> {
+    private final List<ChainLink> links = new CopyOnWriteArrayList<>();
+    private final Scheduler scheduler;
+    private final Clock clock;
+
+    AuthenticatorChain(Scheduler scheduler, Clock clock) {
+        this.scheduler = scheduler;
+        this.clock = clock;
+    }
+
+    /**
+     * Adds an authenticator after the existing ones of its {@linkplain ChainLink#rank rank}.
+     * Closing the registration waits for its calls in progress.
+     */
+    Registration add(String pluginId, Authenticator authenticator) {
+        ChainLink link = new ChainLink(pluginId, authenticator, scheduler, clock);
+        insert(link);
+        return () -> {
+            remove(link);
+            link.close();
+        };
+    }
+
+    private synchronized void insert(ChainLink link) {
+        int place = 0;
+        while (place < links.size() && links.get(place).rank() <= link.rank()) {
+            place++;
+        }
+        links.add(place, link);
+    }
+
+    private synchronized void remove(ChainLink link) {
+        links.remove(link);
+    }
+
+    int size() {
+        return links.size();
+    }
+
+    /** Returns the link of a plugin if it can look up groups, otherwise null. */
+    @Nullable ChainLink groupSource(String pluginId) {
+        for (ChainLink link : links) {
+            if (link.isGroupSource() && link.pluginId().equals(pluginId)) {
+                return link;
+            }
+        }
+        return null;
+    }
+
+    /** Discards the cached acceptances of these users by external authenticators. */
+    void forget(Set<Principal> users) {
+        for (ChainLink link : links) {
+            ExternalCalls calls = link.externalCalls();
+            if (calls != null) {
+                calls.forget(users);
+            }
+        }
+    }
+
+    boolean acceptsTokens() {
+        return links.stream().anyMatch(ChainLink::judgesTokens);
+    }
+
+    /** Returns the iteration count for new SCRAM keys, or 0 if no authenticator supports proofs. */
+    int scramIterations() {
+        return links.stream().mapToInt(ChainLink::scramIterations).max().orElse(0);
+    }
+
+    /** Iterates over a snapshot of the chain. */
+    @Override
+    public Iterator<ChainLink> iterator() {
+        return links.iterator();
+    }
+
+    /**
+     * Encodes a password with the first authenticator that stores passwords, or returns null if
+     * none does. Slow.
+     */
+    @Nullable String encode(byte[] password) {
+        return first(link -> link.encode(password));
+    }
+
+    /**
+     * Returns a secret from the first authenticator that generates secrets, or null if none does.
+     */
+    @Nullable GeneratedSecret generate() {
+        return first(ChainLink::generate);
+    }
+
+    private <T> @Nullable T first(Function<ChainLink, @Nullable T> made) {
+        for (ChainLink link : links) {
+            T it = made.apply(link);
+            if (it != null) {
+                return it;
+            }
+        }
+        return null;
+    }
+}

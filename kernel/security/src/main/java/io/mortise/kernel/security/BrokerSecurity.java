@@ -1,0 +1,500 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.kernel.metadata.MetadataImage.UserKey;
+import io.mortise.kernel.metadata.MetadataRecord;
+import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
+import io.mortise.kernel.metadata.MetadataRecord.RulePut;
+import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
+import io.mortise.kernel.metadata.MetadataRecord.UserPut;
+import io.mortise.kernel.metadata.MetadataRecord.UserRemoved;
+import io.mortise.kernel.runtime.BackgroundThreads;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.AccessControl;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Authenticator;
+import io.mortise.spi.security.Authenticator.GeneratedSecret;
+import io.mortise.spi.security.CertificateLogin;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.ScramKeys;
+import io.mortise.spi.security.ScramLogin;
+import io.mortise.spi.security.ScramMechanism;
+import io.mortise.spi.security.Security;
+import io.mortise.spi.security.SigningKey;
+import io.mortise.spi.security.StoredCredential;
+import io.mortise.spi.security.UserStore.StoredUser;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Authenticates clients with the plugins' authenticators, and authorizes them with the rules in the
+ * metadata.
+ */
+public final class BrokerSecurity implements Security, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerSecurity.class);
+
+    private final Metadata metadata;
+    private final Tenants tenants;
+    private final boolean anonymous;
+    private final AuthenticatorChain chain;
+    private final Memberships memberships;
+    private final CpuTaskQueue processors;
+    private final Logins logins;
+    private final Proofs proofs;
+    private final VerifiedCredentials remembered;
+    private final RefusalLog refusals;
+    private final List<RevocationListener> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong version = new AtomicLong();
+    private final Registration following;
+    private volatile RuleBook rules;
+    private volatile BiConsumer<Executor, Runnable> whenCurrent = (_, login) -> login.run();
+    private volatile Predicate<String> readOnlyTopics = _ -> false;
+
+    /** The users that have been removed. Their open connections are denied every operation. */
+    private volatile Set<Principal> removed = Set.of();
+
+    /**
+     * Creates the service and subscribes to changes of {@code metadata}.
+     *
+     * @param anonymous whether clients without credentials are accepted
+     * @param random a secure generator for the key of the credential cache
+     * @param busy runs each task on a thread that is suitable for CPU-intensive work
+     */
+    public BrokerSecurity(
+            Metadata metadata,
+            Scheduler scheduler,
+            Clock clock,
+            RandomGenerator random,
+            Metrics metrics,
+            boolean anonymous,
+            Executor busy) {
+        this.metadata = metadata;
+        this.tenants = new Tenants(metadata);
+        this.anonymous = anonymous;
+        this.processors = new CpuTaskQueue(busy, BackgroundThreads.recommendedParallelism());
+        this.refusals = new RefusalLog(clock);
+        this.chain = new AuthenticatorChain(scheduler, clock);
+        this.memberships = new Memberships(metadata, Memberships.MAX_EXTERNAL);
+        this.logins =
+                new Logins(
+                        metadata,
+                        scheduler,
+                        clock,
+                        random,
+                        metrics,
+                        anonymous,
+                        chain,
+                        memberships,
+                        processors,
+                        refusals,
+                        this::isRemoved,
+                        this::unblockUser);
+        this.proofs =
+                new Proofs(
+                        metadata,
+                        chain,
+                        logins,
+                        anonymous,
+                        (executor, login) -> whenCurrent.accept(executor, login));
+        this.remembered = logins.remembered();
+        this.rules = new RuleBook(metadata.image());
+        this.following = metadata.onChange(this::follow);
+    }
+
+    /**
+     * Adds an authenticator after the existing ones, but before external ones and those for which
+     * {@link Authenticator#judgesEveryone} is true. Closing the registration waits for its calls in
+     * progress.
+     */
+    public Registration register(String pluginId, Authenticator authenticator) {
+        Registration link = chain.add(pluginId, authenticator);
+        remembered.forgetAll();
+        return () -> {
+            link.close();
+            remembered.forgetAll();
+        };
+    }
+
+    /** Denies everyone the right to write to these topics and addresses, whatever the rules say. */
+    public void denyWrites(Predicate<String> topics) {
+        readOnlyTopics = topics;
+    }
+
+    /** Makes each login wait until the metadata is current, on a node where it may lag. */
+    public void syncLoginsWith(BiConsumer<Executor, Runnable> sync) {
+        whenCurrent = sync;
+    }
+
+    /** Returns the groups of the users. */
+    public Memberships memberships() {
+        return memberships;
+    }
+
+    AuthenticatorChain chain() {
+        return chain;
+    }
+
+    /** Returns the number of authenticators. */
+    public int authenticators() {
+        return chain.size();
+    }
+
+    /**
+     * Encodes a password with the first authenticator that stores passwords, or returns null if
+     * none does. Deliberately slow.
+     */
+    public @Nullable String encode(byte[] password) {
+        return processors.call(() -> chain.encode(password));
+    }
+
+    /**
+     * Returns true if a stored credential has the same password, mechanisms and iterations as one
+     * that was just encoded from the password. Takes as long as a login for each mechanism.
+     */
+    public boolean differsOnlyInSalt(
+            StoredCredential stored, StoredCredential encoded, byte[] password) {
+        if (!stored.hash().equals(encoded.hash())
+                || stored.scram().size() != encoded.scram().size()) {
+            return false;
+        }
+        for (int i = 0; i < stored.scram().size(); i++) {
+            ScramKeys keys = stored.scram().get(i);
+            ScramKeys fresh = encoded.scram().get(i);
+            if (keys.mechanism() != fresh.mechanism()
+                    || keys.iterations() != fresh.iterations()
+                    || !matches(keys, password)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns true if the keys were made from the password. Takes as long as a login. */
+    boolean matches(ScramKeys keys, byte[] password) {
+        return processors.call(() -> keys.matchesPassword(password));
+    }
+
+    /**
+     * Returns a random secret with its credential, or null if no authenticator generates secrets.
+     */
+    public @Nullable GeneratedSecret generate() {
+        return chain.generate();
+    }
+
+    @Override
+    public Registration onRevoked(RevocationListener listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    @Override
+    public long version() {
+        return version.get();
+    }
+
+    @Override
+    public boolean allowed(
+            Principal principal, String host, Operation operation, ResourceType type, String name) {
+        return allowed(principal, host, null, operation, type, name);
+    }
+
+    @Override
+    public boolean allowed(Client client, Operation operation, ResourceType type, String name) {
+        return allowed(client.principal(), client.host(), client, operation, type, name);
+    }
+
+    private boolean allowed(
+            Principal principal,
+            String host,
+            @Nullable Client client,
+            Operation operation,
+            ResourceType type,
+            String name) {
+        if (operation == Operation.WRITE
+                && type == ResourceType.TOPIC
+                && readOnlyTopics.test(name)) {
+            return false;
+        }
+        Set<Principal> gone = removed;
+        if (!gone.isEmpty() && gone.contains(principal)) {
+            return false;
+        }
+        if (principal.isBroker()) {
+            return true;
+        }
+        Membership membership = memberships.use(principal);
+        if (membership == null) {
+            return rules.allowed(principal, List.of(), host, client, operation, type, name);
+        }
+        return !membership.revoked()
+                && rules.allowed(
+                        principal, membership.groups(), host, client, operation, type, name);
+    }
+
+    /**
+     * Returns true if the rules allow the operation on every topic with the prefix, including
+     * future ones.
+     */
+    public boolean allowedOnTopics(
+            Principal principal, String host, Operation operation, String prefix) {
+        return principal.isBroker()
+                || TopicPrefixRules.allow(
+                        metadata.image().rules().values(),
+                        principal,
+                        memberships.groups(principal),
+                        host,
+                        operation,
+                        prefix);
+    }
+
+    @Override
+    public void refused(
+            Principal principal, String host, Operation operation, ResourceType type, String name) {
+        refusals.warn(
+                "use " + principal.name() + " " + host,
+                "User '{}' at {} is refused {} on {} '{}': no rule allows it, or one denies it"
+                        + " (mortise acl list). Further refusals of this client are not logged for"
+                        + " a minute.",
+                principal.name(),
+                host,
+                operation.name().toLowerCase(Locale.ROOT),
+                type.name().toLowerCase(Locale.ROOT),
+                name);
+    }
+
+    @Override
+    public boolean knowsIds() {
+        return rules.usesClientIds();
+    }
+
+    @Override
+    public void authenticate(
+            Credentials credentials, Executor executor, AuthenticationCallback callback) {
+        authenticate(credentials, () -> false, executor, callback);
+    }
+
+    @Override
+    public void authenticate(
+            Credentials credentials,
+            BooleanSupplier gone,
+            Executor executor,
+            AuthenticationCallback callback) {
+        whenCurrent.accept(
+                executor, () -> logins.authenticate(credentials, gone, executor, callback));
+    }
+
+    @Override
+    public void identify(String name, Executor executor, AuthenticationCallback callback) {
+        logins.identify(name, executor, callback);
+    }
+
+    @Override
+    public void identify(
+            CertificateLogin login,
+            Credentials client,
+            Executor executor,
+            AuthenticationCallback callback) {
+        whenCurrent.accept(executor, () -> logins.identify(login, client, executor, callback));
+    }
+
+    @Override
+    public boolean acceptsTokens() {
+        return chain.acceptsTokens();
+    }
+
+    @Override
+    public boolean acceptsProofs() {
+        return proofs.accepted();
+    }
+
+    @Override
+    public @Nullable ScramLogin scram(Credentials claimed, ScramMechanism mechanism) {
+        return proofs.scram(claimed, mechanism);
+    }
+
+    @Override
+    public void verify(
+            Credentials claimed,
+            byte[] signature,
+            byte[] signed,
+            Executor executor,
+            AuthenticationCallback callback) {
+        proofs.verify(claimed, signature, signed, executor, callback);
+    }
+
+    @Override
+    public SigningKey signingKey(Principal principal) {
+        return proofs.signingKey(principal);
+    }
+
+    /**
+     * Unblocks a user who was removed from the metadata but has been accepted by an authenticator
+     * with its own user store. Does nothing if a user changed during that authentication.
+     */
+    private synchronized void unblockUser(Principal principal, long changesBefore) {
+        if (removed.contains(principal) && remembered.changes() == changesBefore) {
+            Set<Principal> fewer = new HashSet<>(removed);
+            fewer.remove(principal);
+            removed = fewer;
+            version.incrementAndGet();
+        }
+    }
+
+    private synchronized void removed(TenantId tenant, String name, boolean gone) {
+        Set<Principal> changed = new HashSet<>(removed);
+        Principal principal = new Principal(tenant, name, false);
+        if (gone ? changed.add(principal) : changed.remove(principal)) {
+            removed = changed;
+            version.incrementAndGet();
+        }
+    }
+
+    // ---- metadata changes, on the metadata thread
+
+    private void follow(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
+        boolean rulesChanged = before.users().isEmpty() != after.users().isEmpty();
+        Set<Principal> revoked = new HashSet<>();
+        for (MetadataRecord record : records) {
+            switch (record) {
+                case RulePut _, RuleRemoved _ -> rulesChanged = true;
+                case UserPut it -> userChanged(it.tenant(), it.name(), before, after, revoked);
+                case UserRemoved it -> userChanged(it.tenant(), it.name(), before, after, revoked);
+                case DefinitionPut it when it.plugin().equals(Membership.OWNER) ->
+                        unblockOnEveryNode(Membership.user(it.name()));
+                default -> {} // unrelated to security
+            }
+        }
+        if (isOpen(before) && !isOpen(after)) {
+            LOG.info(
+                    "Access control is active because users or rules exist: clients may do only"
+                            + " what a rule allows. Clients without credentials {}.",
+                    anonymous ? "act as User:ANONYMOUS" : "are refused");
+        }
+        if (rulesChanged) {
+            rules = new RuleBook(after);
+        }
+        if (memberships.apply(records, revoked) || rulesChanged) {
+            version.incrementAndGet();
+        }
+        if (!revoked.isEmpty()) {
+            chain.forget(revoked);
+            Set<Principal> told = Set.copyOf(revoked);
+            listeners.forEach(listener -> listener.revoked(told));
+        }
+    }
+
+    /** A removed user has groups again only after a login, which may have been on another node. */
+    private void unblockOnEveryNode(Principal user) {
+        if (removed.contains(user)) {
+            removed(user.tenant(), user.name(), false);
+        }
+    }
+
+    private void userChanged(
+            String tenant,
+            String name,
+            MetadataImage before,
+            MetadataImage after,
+            Set<Principal> revoked) {
+        UserKey key = new UserKey(new TenantId(tenant), name);
+        StoredUser was = before.users().find(key);
+        StoredUser is = after.users().find(key);
+        remembered.forget(name);
+        removed(key.tenant(), name, is == null);
+        if (was != null && (is == null || !keepsAll(is, was))) {
+            revoked.add(new Principal(key.tenant(), name, false));
+        }
+    }
+
+    /**
+     * Returns true if all earlier credentials remain valid. Adding a login method closes no
+     * connection.
+     */
+    private static boolean keepsAll(StoredUser is, StoredUser was) {
+        return StoredCredential.parse(is.credential())
+                .keepsAllOf(StoredCredential.parse(was.credential()));
+    }
+
+    /** Returns the isolated tenants. */
+    public Tenants tenants() {
+        return tenants;
+    }
+
+    /**
+     * Implements {@link AccessControl#enter}. The rule that admits to an isolated tenant is one on
+     * a user, because {@code --resource all} gives ordinary clients every right on the cluster.
+     */
+    public @Nullable Principal enter(Principal client, String host, TenantId tenant) {
+        if (client.tenant().equals(tenant)) {
+            return client;
+        }
+        boolean admitted =
+                client.tenant().equals(TenantId.DEFAULT)
+                        && (!tenants.isIsolated(tenant)
+                                || allowed(
+                                        client,
+                                        host,
+                                        Operation.READ,
+                                        ResourceType.USER,
+                                        "@" + tenant));
+        return admitted ? new Principal(tenant, client.name(), client.anonymous()) : null;
+    }
+
+    /** Returns true if clients without credentials are accepted. */
+    public boolean letsAnonymousIn() {
+        return anonymous;
+    }
+
+    /** Returns the rules that allow or deny a principal to read topics. */
+    public List<AccessRule> readRules(Principal principal) {
+        return rules.readRules(principal, memberships.groups(principal));
+    }
+
+    /** Returns true if the user has been removed since this service was created. */
+    public boolean isRemoved(Principal principal) {
+        return removed.contains(principal);
+    }
+
+    /** Returns true if at least one user exists. */
+    public boolean hasUsers() {
+        return !metadata.image().users().isEmpty();
+    }
+
+    /** Returns true if there is neither a user nor a rule, so that clients may do everything. */
+    public boolean isOpen() {
+        return isOpen(metadata.image());
+    }
+
+    private static boolean isOpen(MetadataImage image) {
+        return image.users().isEmpty() && image.rules().isEmpty();
+    }
+
+    @Override
+    public void close() {
+        following.close();
+    }
+}

@@ -1,0 +1,192 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.Authenticator;
+import io.mortise.spi.security.Authenticator.GeneratedSecret;
+import io.mortise.spi.security.Authenticator.Verdict;
+import io.mortise.spi.security.BearerAuthenticator;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.ExternalAuthenticator;
+import io.mortise.spi.security.GroupSource;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ProofAuthenticator;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+
+/**
+ * One authenticator in the chain. After it is closed it abstains, and no call into it is still
+ * running.
+ */
+final class ChainLink {
+    private static final Logger LOG = LoggerFactory.getLogger(ChainLink.class);
+    private static final Verdict FAILED =
+            Verdict.deny(
+                    new Refusal(
+                            Reason.BAD_CREDENTIALS,
+                            "the credentials could not be verified; see the broker's log"));
+
+    /** An abstention could admit a user of the other system as anonymous. */
+    private static final Verdict STOPPED =
+            Verdict.deny(new Refusal(Reason.NOT_READY, "the authenticator has been stopped"));
+
+    private final String pluginId;
+    private final Authenticator authenticator;
+    private final boolean judgesEveryone;
+    private final int scramIterations;
+    private final boolean usesClientDetails;
+    private final @Nullable ExternalCalls externalCalls;
+    private final @Nullable GroupSource groupSource;
+    private final ReentrantReadWriteLock inUse = new ReentrantReadWriteLock();
+    private boolean closed;
+
+    ChainLink(String pluginId, Authenticator authenticator, Scheduler scheduler, Clock clock) {
+        this.pluginId = pluginId;
+        this.authenticator = authenticator;
+        this.judgesEveryone = authenticator.judgesEveryone();
+        this.scramIterations =
+                authenticator instanceof ProofAuthenticator it ? it.scramIterations() : 0;
+        this.groupSource =
+                authenticator instanceof GroupSource it && it.canLookUpGroups() ? it : null;
+        if (authenticator instanceof ExternalAuthenticator external) {
+            this.usesClientDetails = external.usesClientDetails();
+            this.externalCalls =
+                    new ExternalCalls(
+                            it -> ask(() -> external.authenticate(it), STOPPED, FAILED, it),
+                            external.maxConcurrentCalls(),
+                            scheduler,
+                            clock);
+        } else {
+            this.usesClientDetails = true;
+            this.externalCalls = null;
+        }
+    }
+
+    String pluginId() {
+        return pluginId;
+    }
+
+    /** Returns the only way to call an {@link ExternalAuthenticator}, or null for other kinds. */
+    @Nullable ExternalCalls externalCalls() {
+        return externalCalls;
+    }
+
+    /** Returns true if a verdict may depend on more than the user name and the password. */
+    boolean usesClientDetails() {
+        return usesClientDetails;
+    }
+
+    boolean isGroupSource() {
+        return groupSource != null;
+    }
+
+    /** Calls {@link GroupSource#groups}. */
+    @Nullable Set<String> groups(Principal user) throws IOException {
+        inUse.readLock().lock();
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        try {
+            if (closed || groupSource == null) {
+                throw new IOException("the plugin has been stopped");
+            }
+            thread.setContextClassLoader(authenticator.getClass().getClassLoader());
+            return groupSource.groups(user);
+        } finally {
+            thread.setContextClassLoader(before);
+            inUse.readLock().unlock();
+        }
+    }
+
+    /** Returns true if the check must run on a thread for CPU-intensive work. */
+    boolean isExpensive(Credentials credentials) {
+        return ask(() -> authenticator.isExpensive(credentials), false, true, credentials);
+    }
+
+    Verdict authenticate(Credentials credentials) {
+        return ask(
+                () -> authenticator.authenticate(credentials),
+                Verdict.ABSTAIN,
+                FAILED,
+                credentials);
+    }
+
+    private <T> T ask(Supplier<T> question, T whenClosed, T whenFailed, Credentials credentials) {
+        inUse.readLock().lock();
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        try {
+            if (closed) {
+                return whenClosed;
+            }
+            thread.setContextClassLoader(authenticator.getClass().getClassLoader());
+            return question.get();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error(
+                    "Authenticator {} failed; the client {} is denied.",
+                    pluginId,
+                    credentials.remote(),
+                    e);
+            return whenFailed;
+        } finally {
+            thread.setContextClassLoader(before);
+            inUse.readLock().unlock();
+        }
+    }
+
+    /** Returns the position in the chain. Links with a lower rank are consulted first. */
+    int rank() {
+        return externalCalls != null ? 1 : judgesEveryone ? 2 : 0;
+    }
+
+    boolean judgesTokens() {
+        return authenticator instanceof BearerAuthenticator;
+    }
+
+    /**
+     * Returns {@link ProofAuthenticator#scramIterations}, or 0 for other kinds of authenticator.
+     */
+    int scramIterations() {
+        return scramIterations;
+    }
+
+    /** Returns the password's stored form, or null if this authenticator stores no passwords. */
+    @Nullable String encode(byte[] password) {
+        inUse.readLock().lock();
+        try {
+            return closed ? null : authenticator.encode(password);
+        } finally {
+            inUse.readLock().unlock();
+        }
+    }
+
+    /** Returns a secret that needs no slow hash, or null if this authenticator generates none. */
+    @Nullable GeneratedSecret generate() {
+        inUse.readLock().lock();
+        try {
+            return closed ? null : authenticator.generate();
+        } finally {
+            inUse.readLock().unlock();
+        }
+    }
+
+    /** Waits for the calls in progress, and prevents new ones. */
+    void close() {
+        inUse.writeLock().lock();
+        try {
+            closed = true;
+        } finally {
+            inUse.writeLock().unlock();
+        }
+    }
+}

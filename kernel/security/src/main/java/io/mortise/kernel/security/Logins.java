@@ -1,0 +1,515 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
+import io.mortise.spi.plugin.Metrics;
+import io.mortise.spi.plugin.Metrics.Counter;
+import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.security.Admission;
+import io.mortise.spi.security.Authenticator.Verdict;
+import io.mortise.spi.security.CertificateLogin;
+import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.Security.AuthenticationCallback;
+import io.mortise.spi.security.UserStore.StoredUser;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Authenticates credentials with the authenticator chain. Cheap checks run immediately,
+ * CPU-intensive checks are queued, and successful results are cached for a few minutes.
+ * Thread-safe.
+ */
+final class Logins {
+    private static final int MAX_WAITING = 10_000;
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final Verdict FAILED =
+            deny(
+                    Reason.INTERNAL_ERROR,
+                    "the credentials could not be verified; see the broker's log");
+    private static final Verdict GONE = deny(Reason.NOT_READY, "the client has disconnected");
+
+    /** Notified of each login that the chain accepts. */
+    interface LoginListener {
+        /**
+         * Called with the accepted principal.
+         *
+         * @param changesBefore the value of {@link VerifiedCredentials#changes} before the check
+         */
+        void accepted(Principal principal, long changesBefore);
+    }
+
+    private final Metadata metadata;
+    private final Scheduler scheduler;
+    private final AuthenticatorChain chain;
+    private final CpuTaskQueue processors;
+    private final VerifiedCredentials remembered;
+    private final Memberships memberships;
+    private final FailedLogins failures;
+    private final RefusalLog log;
+    private final Predicate<Principal> removed;
+    private final LoginListener welcome;
+    private final boolean anonymous;
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final Counter accepted;
+    private final Counter recognized;
+    private final Counter refused;
+
+    /**
+     * Creates the service.
+     *
+     * @param anonymous whether clients without credentials are accepted
+     * @param random a secure generator for the key of the credential cache
+     * @param removed returns true for a deleted stored user, who is blocked until its next login
+     */
+    Logins(
+            Metadata metadata,
+            Scheduler scheduler,
+            Clock clock,
+            RandomGenerator random,
+            Metrics metrics,
+            boolean anonymous,
+            AuthenticatorChain chain,
+            Memberships memberships,
+            CpuTaskQueue processors,
+            RefusalLog log,
+            Predicate<Principal> removed,
+            LoginListener welcome) {
+        this.metadata = metadata;
+        this.scheduler = scheduler;
+        this.chain = chain;
+        this.memberships = memberships;
+        this.processors = processors;
+        this.remembered = new VerifiedCredentials(clock, random, MAX_REMEMBERED);
+        this.failures = new FailedLogins(clock);
+        this.log = log;
+        this.removed = removed;
+        this.welcome = welcome;
+        this.anonymous = anonymous;
+        this.accepted = authentications(metrics, "accepted");
+        this.recognized = authentications(metrics, "recognized");
+        this.refused = authentications(metrics, "refused");
+    }
+
+    private static Counter authentications(Metrics metrics, String outcome) {
+        String help = "Authentication attempts with credentials, by outcome";
+        return metrics.counter("mortise_security_authentications_total", help, "outcome", outcome);
+    }
+
+    VerifiedCredentials remembered() {
+        return remembered;
+    }
+
+    void authenticate(
+            Credentials credentials,
+            BooleanSupplier gone,
+            Executor executor,
+            AuthenticationCallback callback) {
+        if (credentials.username() == null && credentials.password() == null) {
+            Verdict verdict = withoutCredentials(credentials);
+            executor.execute(() -> tell(callback, verdict));
+            return;
+        }
+        Attempt attempt = new Attempt(credentials, gone, executor, callback);
+        if (remembered.find(attempt.mac) == null) {
+            attempt.queue();
+        } else {
+            executor.execute(attempt::recognize);
+        }
+    }
+
+    private Verdict withoutCredentials(Credentials credentials) {
+        if (anonymous) {
+            return Verdict.accept(Principal.ANONYMOUS);
+        }
+        Verdict verdict =
+                deny(
+                        Reason.NOT_AUTHENTICATED,
+                        "credentials are needed: security.anonymous is false");
+        logRefusal(credentials, verdict.refusal());
+        return verdict;
+    }
+
+    /**
+     * Accepts a user by name alone. The lookup runs on the callback's executor, so that any later
+     * removal reaches the revocation listeners.
+     */
+    void identify(String name, Executor executor, AuthenticationCallback callback) {
+        executor.execute(
+                () -> {
+                    StoredUser user = metadata.image().loginUser(name);
+                    (user != null ? accepted : refused).add(1);
+                    tell(
+                            callback,
+                            user != null
+                                    ? Verdict.accept(new Principal(user.tenant(), name, false))
+                                    : deny(
+                                            Reason.BAD_CREDENTIALS,
+                                            "there is no user '" + name + "'"));
+                });
+    }
+
+    /** Accepts the user that a listener has found in a trusted certificate. */
+    void identify(
+            CertificateLogin login,
+            Credentials client,
+            Executor executor,
+            AuthenticationCallback callback) {
+        var claimed =
+                new Credentials(
+                        login.user(), null, client.clientId(), client.protocol(), client.remote());
+        Attempt attempt = new Attempt(claimed, () -> false, executor, callback);
+        attempt.certificate = login;
+        attempt.queue();
+    }
+
+    /**
+     * Completes a login that needs no authenticator.
+     *
+     * @param judge a quick check; it runs on the callback's executor, so that any later change of
+     *     the user reaches the revocation listeners
+     * @param told the refusal that the client receives; the actual reason is only logged
+     */
+    void settle(
+            Credentials claimed,
+            Supplier<Verdict> judge,
+            Refusal told,
+            Executor executor,
+            AuthenticationCallback callback) {
+        executor.execute(
+                () -> {
+                    Verdict verdict = judge.get();
+                    Refusal refusal = verdict.refusal();
+                    if (refusal == null) {
+                        accepted.add(1);
+                        tell(callback, verdict);
+                    } else {
+                        refuse(claimed, refusal, executor, () -> callback.completed(null, told));
+                    }
+                });
+    }
+
+    /** Counts and logs a refusal. Delays the response after many failed logins from one address. */
+    private void refuse(Credentials shown, Refusal refusal, Executor executor, Runnable tell) {
+        refused.add(1);
+        logRefusal(shown, refusal);
+        long wait =
+                refusal.reason() == Reason.BAD_CREDENTIALS ? failures.refused(shown.remote()) : 0;
+        if (wait == 0) {
+            answer(executor, tell);
+        } else {
+            scheduler.schedule(() -> answer(executor, tell), wait);
+        }
+    }
+
+    private static void answer(Executor executor, Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException ended) {
+            // The protocol has been stopped, which closed the client's connection.
+        }
+    }
+
+    private static boolean isUser(MetadataImage image, String name) {
+        return !image.usersNamed(name).isEmpty();
+    }
+
+    private static Verdict deny(Reason reason, String message) {
+        return Verdict.deny(new Refusal(reason, message));
+    }
+
+    private static Refusal refusal(Throwable failure) {
+        return failure instanceof RefusedException refused
+                ? refused.refusal()
+                : Objects.requireNonNull(FAILED.refusal());
+    }
+
+    private static void tell(AuthenticationCallback callback, Verdict verdict) {
+        callback.completed(verdict.admission(), verdict.refusal());
+    }
+
+    private void logRefusal(Credentials credentials, @Nullable Refusal refusal) {
+        if (refusal != null && !refusal.equals(GONE.refusal())) {
+            String name = credentials.username();
+            log.warn(
+                    "login " + FailedLogins.network(credentials.remote().getAddress()),
+                    "{} client at {} with the user name '{}' is refused: {}. Further refusals for"
+                            + " this address are not logged for a minute.",
+                    credentials.protocol(),
+                    credentials.remote(),
+                    name == null ? "" : name,
+                    refusal.message());
+        }
+    }
+
+    /** One login attempt as it passes through the chain. Used by one thread at a time. */
+    private final class Attempt {
+        private final Credentials credentials;
+        private final ByteBuffer mac;
+        private final BooleanSupplier gone;
+        private final Executor executor;
+        private final AuthenticationCallback callback;
+        private Iterator<ChainLink> links = chain.iterator();
+        private MetadataImage judgedBy = metadata.image();
+        private long changes;
+        private @Nullable CertificateLogin certificate;
+
+        /** The link that was asked last, or null if none was. */
+        private @Nullable ChainLink judge;
+
+        /** True if the verdict is an external authenticator's earlier one. */
+        private boolean reused;
+
+        Attempt(
+                Credentials credentials,
+                BooleanSupplier gone,
+                Executor executor,
+                AuthenticationCallback callback) {
+            this.credentials = credentials;
+            this.mac = remembered.mac(credentials);
+            this.gone = gone;
+            this.executor = executor;
+            this.callback = callback;
+        }
+
+        /**
+         * Checks the cache again on the callback's executor, so that any later revocation reaches
+         * the listeners.
+         */
+        void recognize() {
+            Principal known = remembered.find(mac);
+            if (known == null || hasGroupsOfLogin(known)) {
+                queue();
+            } else {
+                recognized.add(1);
+                callback.completed(new Admission(known, Admission.UNLIMITED), null);
+            }
+        }
+
+        /** Returns true if another login has given the user groups, which this one must replace. */
+        private boolean hasGroupsOfLogin(Principal user) {
+            Membership membership = memberships.find(user);
+            return membership != null && membership.isExternal();
+        }
+
+        void queue() {
+            if (waiting.incrementAndGet() > MAX_WAITING) {
+                waiting.decrementAndGet();
+                Verdict busy =
+                        deny(
+                                Reason.BUSY,
+                                MAX_WAITING + " clients are already waiting to be authenticated");
+                answer(executor, () -> tell(callback, busy));
+            } else {
+                scheduler.execute(() -> step(this::begin));
+            }
+        }
+
+        /**
+         * Runs one step, and completes the attempt if it yields a verdict or throws.
+         *
+         * @param work returns a verdict, or null if the attempt continues on another thread
+         */
+        private void step(Supplier<@Nullable Verdict> work) {
+            Verdict verdict = FAILED;
+            try {
+                verdict = work.get();
+            } finally {
+                if (verdict != null) {
+                    conclude(verdict);
+                }
+            }
+        }
+
+        private @Nullable Verdict begin() {
+            links = chain.iterator();
+            look();
+            if (certificate != null) {
+                return ExternalIdentities.ofCertificate(certificate, judgedBy);
+            }
+            if (links.hasNext()) {
+                return continueChain();
+            }
+            boolean open = judgedBy.users().isEmpty() && judgedBy.rules().isEmpty();
+            return anonymous && open
+                    ? Verdict.accept(Principal.ANONYMOUS)
+                    : deny(
+                            Reason.NOT_READY,
+                            "no authenticator is started, so no credentials can be verified");
+        }
+
+        /** Records the metadata and cache version on which the following checks are based. */
+        private void look() {
+            changes = remembered.changes();
+            judgedBy = metadata.image();
+        }
+
+        private @Nullable Verdict continueChain() {
+            while (links.hasNext()) {
+                ChainLink link = links.next();
+                judge = link;
+                reused = false;
+                ExternalCalls external = link.externalCalls();
+                if (external != null) {
+                    if (ExternalIdentities.mayAsk(credentials, judgedBy)) {
+                        askExternally(link, external);
+                        return null;
+                    }
+                    continue;
+                }
+                if (link.isExpensive(credentials)) {
+                    int rank = failures.recent(credentials.remote());
+                    processors.execute(rank, () -> step(() -> askSlowly(link)));
+                    return null;
+                }
+                Verdict verdict = link.authenticate(credentials);
+                if (!verdict.equals(Verdict.ABSTAIN)) {
+                    return verdict;
+                }
+            }
+            return unknown();
+        }
+
+        /** The wait has its own limit, so that a hung server cannot lock out the stored users. */
+        private void askExternally(ChainLink link, ExternalCalls external) {
+            ByteBuffer key = link.usesClientDetails() ? mac : remembered.macOfSecret(credentials);
+            waiting.decrementAndGet();
+            external.authenticate(
+                    key,
+                    credentials,
+                    gone,
+                    (verdict, cached) -> {
+                        waiting.incrementAndGet();
+                        reused = cached;
+                        step(
+                                () ->
+                                        verdict.equals(Verdict.ABSTAIN)
+                                                ? continueChain()
+                                                : ExternalIdentities.checked(
+                                                        verdict, credentials, judgedBy));
+                    });
+        }
+
+        private @Nullable Verdict askSlowly(ChainLink link) {
+            if (gone.getAsBoolean()) {
+                return GONE;
+            }
+            look();
+            Verdict verdict = link.authenticate(credentials);
+            return verdict.equals(Verdict.ABSTAIN) ? continueChain() : verdict;
+        }
+
+        /**
+         * Handles credentials that no authenticator recognized. An unknown name may count as
+         * anonymous, because many devices send a leftover or factory-default user name.
+         */
+        private Verdict unknown() {
+            String name = credentials.username();
+            return anonymous && (name == null || !isUser(judgedBy, name))
+                    ? Verdict.accept(Principal.ANONYMOUS)
+                    : deny(Reason.BAD_CREDENTIALS, "user name or password is wrong");
+        }
+
+        private void conclude(Verdict verdict) {
+            waiting.decrementAndGet();
+            Admission admission = verdict.admission();
+            if (admission == null) {
+                reject(Objects.requireNonNull(verdict.refusal()));
+                return;
+            }
+            Principal user = admission.principal();
+            // Other nodes unblock a deleted user when they see its membership, even an empty one.
+            boolean returns = removed.test(user) && remembered.changes() == changes;
+            Membership wanted =
+                    judge == null
+                            ? memberships.required(admission, Membership.CERTIFICATE, returns)
+                            : memberships.required(
+                                    admission, judge.pluginId(), returns || judge.isGroupSource());
+            if (wanted == null || isSatisfiedBy(memberships.use(user), wanted)) {
+                admit(verdict, admission, wanted != null);
+                return;
+            }
+            var _ =
+                    memberships
+                            .store(user, wanted)
+                            .whenCompleteAsync(
+                                    (_, failure) -> {
+                                        if (failure == null) {
+                                            admit(verdict, admission, true);
+                                        } else {
+                                            reject(refusal(failure));
+                                        }
+                                    },
+                                    scheduler::execute);
+        }
+
+        /** A reused verdict must not undo what the kernel has polled from its source since. */
+        private boolean isSatisfiedBy(@Nullable Membership stored, Membership wanted) {
+            return wanted.equals(stored)
+                    || (reused
+                            && judge != null
+                            && judge.isGroupSource()
+                            && stored != null
+                            && !stored.revoked()
+                            && stored.source().equals(wanted.source()));
+        }
+
+        private void reject(Refusal refusal) {
+            refuse(credentials, refusal, executor, () -> callback.completed(null, refusal));
+        }
+
+        private void admit(Verdict verdict, Admission admission, boolean hasMembership) {
+            accepted.add(1);
+            Principal principal = admission.principal();
+            boolean local = judge != null && judge.externalCalls() == null;
+            if (local && !hasMembership && !admission.runsOut() && !principal.anonymous()) {
+                remembered.remember(mac, principal, changes);
+            }
+            welcome.accepted(principal, changes);
+            answer(
+                    executor,
+                    () -> {
+                        if (isUserUnchanged(principal)
+                                && !(hasMembership && isRevoked(principal))) {
+                            tell(callback, verdict);
+                        } else {
+                            queue();
+                        }
+                    });
+        }
+
+        private boolean isRevoked(Principal user) {
+            Membership membership = memberships.find(user);
+            return membership == null || membership.revoked();
+        }
+
+        /**
+         * Returns true if the user is unchanged since the check, or still unknown. Later changes
+         * reach the revocation listeners.
+         */
+        private boolean isUserUnchanged(Principal principal) {
+            String name = principal.anonymous() ? credentials.username() : principal.name();
+            if (name == null) {
+                return true;
+            }
+            return judgedBy.usersNamed(name).equals(metadata.image().usersNamed(name));
+        }
+    }
+}

@@ -1,0 +1,71 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.kernel.config.Role;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** Derives users' roles from the access rules, and assigns roles. Thread-safe. */
+public final class Roles {
+    private final AccessRules rules;
+
+    public Roles(AccessRules rules) {
+        this.rules = rules;
+    }
+
+    /** Returns the highest role whose rules the user all has, or null if there is none. */
+    public @Nullable Role of(TenantId tenant, String user) {
+        List<Role> held = held(tenant, user);
+        return held.isEmpty() ? null : held.getLast();
+    }
+
+    /**
+     * Replaces a user's role atomically, and keeps the user's other rules.
+     *
+     * @param role the new role, or null for none
+     * @throws IllegalArgumentException as {@link Role#rules} does
+     */
+    public CompletionStage<Void> give(TenantId tenant, String user, @Nullable Role role) {
+        List<AccessRule> earlier =
+                held(tenant, user).stream()
+                        .flatMap(it -> it.rules(tenant, user).stream())
+                        .distinct()
+                        .toList();
+        return rules.change(earlier, role == null ? List.of() : role.rules(tenant, user));
+    }
+
+    /**
+     * Returns the rules of all roles that a user has, by id, each with the highest role that has
+     * it.
+     */
+    public Map<String, Role> byRule(TenantId tenant, String user) {
+        Map<String, Role> roles = new HashMap<>();
+        for (Role role : held(tenant, user)) {
+            role.rules(tenant, user).forEach(rule -> roles.put(rule.id(), role));
+        }
+        return roles;
+    }
+
+    private List<Role> held(TenantId tenant, String user) {
+        List<Role> held = new ArrayList<>();
+        try {
+            for (Role role : Role.values()) {
+                if (role.rules(tenant, user).stream().allMatch(it -> rules.find(it.id()) != null)) {
+                    held.add(role);
+                }
+            }
+        } catch (IllegalArgumentException cannotHaveOne) {
+            return List.of();
+        }
+        return held;
+    }
+}

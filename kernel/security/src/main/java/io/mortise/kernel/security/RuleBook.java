@@ -1,0 +1,183 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import io.mortise.kernel.metadata.MetadataImage;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.AccessRule.Effect;
+import io.mortise.spi.security.AccessRule.PatternType;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security.Client;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The rules of one metadata image, compiled for fast checks. Immutable. See {@link RuleMatcher} for
+ * the few checks that allocate.
+ */
+final class RuleBook {
+    private static final int TYPES = ResourceType.values().length;
+
+    /**
+     * The rules of one user or group. Both arrays are indexed by the ordinal of the resource type.
+     */
+    private record Page(RuleMatcher[] deny, RuleMatcher[] allow, List<AccessRule> rules) {
+        static final Page EMPTY = of(List.of());
+
+        static Page of(List<AccessRule> rules) {
+            return new Page(byType(rules, Effect.DENY), byType(rules, Effect.ALLOW), rules);
+        }
+
+        RuleMatcher matcher(Effect effect, ResourceType type) {
+            return (effect == Effect.DENY ? deny : allow)[type.ordinal()];
+        }
+    }
+
+    /** The rules of one tenant, by the name of the user or group. */
+    private record Pages(Map<String, Page> users, Map<String, Page> groups) {
+        Page ofUser(String name) {
+            return users.getOrDefault(name, Page.EMPTY);
+        }
+
+        Page ofGroup(String name) {
+            return groups.getOrDefault(name, Page.EMPTY);
+        }
+
+        boolean matches(
+                Effect effect,
+                Principal user,
+                List<String> memberOf,
+                String host,
+                @Nullable Client client,
+                int operation,
+                ResourceType type,
+                String name) {
+            RuleMatcher own = ofUser(user.name()).matcher(effect, type);
+            RuleMatcher everyone = ofUser(RulePrincipals.EVERYONE).matcher(effect, type);
+            boolean found =
+                    own.matches(operation, user, host, client, name)
+                            || everyone.matches(operation, user, host, client, name);
+            for (int i = 0; !found && i < memberOf.size(); i++) {
+                RuleMatcher group = ofGroup(memberOf.get(i)).matcher(effect, type);
+                found = group.matches(operation, user, host, client, name);
+            }
+            return found;
+        }
+    }
+
+    private final boolean open;
+    private final boolean usesClientIds;
+    private final Map<TenantId, Pages> pages = new HashMap<>();
+
+    RuleBook(MetadataImage image) {
+        open = image.users().isEmpty() && image.rules().isEmpty();
+        usesClientIds =
+                image.rules().values().stream()
+                        .anyMatch(
+                                rule ->
+                                        rule.patternType() == PatternType.REGEX
+                                                && rule.pattern().contains(AccessRule.CLIENT_ID));
+        image.rules().values().stream()
+                .collect(groupingBy(AccessRule::tenant))
+                .forEach(
+                        (tenant, rules) ->
+                                pages.put(
+                                        tenant,
+                                        new Pages(compiled(rules, false), compiled(rules, true))));
+    }
+
+    private static Map<String, Page> compiled(List<AccessRule> rules, boolean ofGroups) {
+        Map<String, List<AccessRule>> byName = new HashMap<>();
+        for (AccessRule rule : rules) {
+            if (rule.isForGroup() == ofGroups) {
+                for (String name : RulePrincipals.names(rule)) {
+                    byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(rule);
+                }
+            }
+        }
+        Map<String, Page> compiled = new HashMap<>();
+        byName.forEach((name, own) -> compiled.put(name, Page.of(own)));
+        return compiled;
+    }
+
+    private static RuleMatcher[] byType(List<AccessRule> rules, Effect effect) {
+        RuleMatcher[] matchers = new RuleMatcher[TYPES];
+        for (ResourceType type : ResourceType.values()) {
+            List<AccessRule> ofType = new ArrayList<>(rules);
+            ofType.removeIf(rule -> rule.effect() != effect || rule.resourceType() != type);
+            matchers[type.ordinal()] =
+                    ofType.isEmpty() ? RuleMatcher.NONE : new RuleMatcher(ofType);
+        }
+        return matchers;
+    }
+
+    /**
+     * Returns the rules that allow or deny a principal to read topics, {@linkplain
+     * UserPlaceholder#resolve resolved} for its name.
+     */
+    List<AccessRule> readRules(Principal principal, List<String> groups) {
+        Pages tenant = pages.get(principal.tenant());
+        if (tenant == null) {
+            return List.of();
+        }
+        return Stream.concat(
+                        Stream.of(principal.name(), RulePrincipals.EVERYONE).map(tenant::ofUser),
+                        groups.stream().map(tenant::ofGroup))
+                .flatMap(page -> page.rules.stream())
+                .filter(RuleBook::isAboutReading)
+                .map(rule -> UserPlaceholder.resolve(rule, principal))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static boolean isAboutReading(AccessRule rule) {
+        int operations =
+                rule.effect() == Effect.ALLOW
+                        ? Operations.allowed(rule.operation())
+                        : Operations.denied(rule.operation());
+        return rule.resourceType() == ResourceType.TOPIC
+                && (operations & Operations.bit(Operation.READ)) != 0;
+    }
+
+    /** Returns true if any rule refers to the client id. */
+    boolean usesClientIds() {
+        return usesClientIds;
+    }
+
+    /**
+     * Returns true if the rules allow the operation.
+     *
+     * @param client null if there is no client id
+     */
+    boolean allowed(
+            Principal principal,
+            List<String> groups,
+            String host,
+            @Nullable Client client,
+            Operation operation,
+            ResourceType type,
+            String name) {
+        if (open) {
+            return true;
+        }
+        Pages tenant = pages.get(principal.tenant());
+        if (tenant == null) {
+            return false;
+        }
+        int bit = Operations.bit(operation);
+        return !tenant.matches(Effect.DENY, principal, groups, host, client, bit, type, name)
+                && tenant.matches(Effect.ALLOW, principal, groups, host, client, bit, type, name);
+    }
+}

@@ -1,0 +1,186 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.kernel.config.HostRange;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.AccessRule.Effect;
+import io.mortise.spi.security.AccessRule.PatternType;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.RegularExpressions;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security.Client;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The compiled rules of one effect, principal and resource type. A literal topic name also covers
+ * the addresses below it. Checks do not allocate, except those by regular expression, by host or by
+ * user name. Immutable.
+ */
+final class RuleMatcher {
+    static final RuleMatcher NONE = new RuleMatcher(List.of());
+
+    /**
+     * A rule that needs more than a lookup by name.
+     *
+     * @param hosts null if {@code host} is neither an address nor a network
+     * @param regex the compiled pattern for {@link PatternType#REGEX}, otherwise null
+     * @param personal whether the text has the placeholder for the user's name
+     */
+    private record Pattern(
+            String host,
+            @Nullable HostRange hosts,
+            PatternType type,
+            String text,
+            java.util.regex.@Nullable Pattern regex,
+            int operations,
+            Effect effect,
+            boolean personal) {
+        boolean isFor(String peer) {
+            return host.equals(ANY) || host.equals(peer) || (hosts != null && hosts.contains(peer));
+        }
+
+        boolean finds(Principal user, @Nullable Client client, String name) {
+            java.util.regex.Pattern wanted =
+                    personal || (client != null && text.contains(AccessRule.CLIENT_ID))
+                            ? AccessRule.regex(
+                                    text,
+                                    client == null ? AccessRule.CLIENT_ID : client.id(),
+                                    user.name())
+                            : Objects.requireNonNull(regex);
+            return !text.isEmpty() && RegularExpressions.find(wanted, name, effect == Effect.DENY);
+        }
+    }
+
+    private static final String ANY = "*";
+
+    /** The resource types whose names have no levels, so that a slash is an ordinary character. */
+    private static final Set<ResourceType> FLAT =
+            Set.of(ResourceType.GROUP, ResourceType.TRANSACTION);
+
+    private final boolean flat;
+    private final int everywhere;
+    private final LiteralTable literals;
+    private final Pattern[] patterns;
+
+    RuleMatcher(List<AccessRule> rules) {
+        Map<String, Integer> names = new HashMap<>();
+        List<Pattern> others = new ArrayList<>();
+        int every = 0;
+        for (AccessRule rule : rules) {
+            int operations =
+                    rule.effect() == Effect.ALLOW
+                            ? Operations.allowed(rule.operation())
+                            : Operations.denied(rule.operation());
+            boolean literal = rule.patternType() == PatternType.LITERAL;
+            boolean personal = rule.refersToUserName();
+            if (!rule.host().equals(ANY) || !literal || personal) {
+                others.add(
+                        new Pattern(
+                                rule.host(),
+                                HostRange.parse(rule.host()),
+                                rule.patternType(),
+                                rule.pattern(),
+                                regex(rule),
+                                operations,
+                                rule.effect(),
+                                personal));
+            } else if (rule.pattern().equals(ANY)) {
+                every |= operations;
+            } else {
+                names.merge(rule.pattern(), operations, (a, b) -> a | b);
+            }
+        }
+        flat = !rules.isEmpty() && FLAT.contains(rules.getFirst().resourceType());
+        everywhere = every;
+        literals = new LiteralTable(names);
+        patterns = others.toArray(Pattern[]::new);
+    }
+
+    private static java.util.regex.@Nullable Pattern regex(AccessRule rule) {
+        return rule.patternType() == PatternType.REGEX
+                ? AccessRule.regex(rule.pattern(), AccessRule.CLIENT_ID)
+                : null;
+    }
+
+    boolean matches(
+            int operation, Principal user, String host, @Nullable Client client, String name) {
+        if ((everywhere & operation) != 0
+                || (literals.find(name, name.length()) & operation) != 0) {
+            return true;
+        }
+        int slash = flat ? -1 : name.indexOf('/');
+        if (slash >= 0 && (literals.find(name, slash) & operation) != 0) {
+            return true;
+        }
+        for (Pattern pattern : patterns) {
+            if ((pattern.operations & operation) != 0
+                    && matches(pattern, user, client, name, slash)
+                    && pattern.isFor(host)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean matches(
+            Pattern pattern, Principal user, @Nullable Client client, String name, int slash) {
+        if (pattern.personal && !UserPlaceholder.applies(pattern.effect, user)) {
+            return false;
+        }
+        String text =
+                pattern.personal
+                        ? pattern.text.replace(AccessRule.USER_NAME, user.name())
+                        : pattern.text;
+        return switch (pattern.type) {
+            case PREFIX -> name.startsWith(text);
+            case LITERAL ->
+                    text.equals(ANY)
+                            || text.equals(name)
+                            || (slash == text.length() && name.startsWith(text));
+            case FILTER -> matchesFilter(text, name);
+            case REGEX -> pattern.finds(user, client, name);
+        };
+    }
+
+    /**
+     * Matches a topic filter level by level; {@code #} also matches its parent (MQTT 5.0, 4.7.1).
+     */
+    static boolean matchesFilter(String filter, String name) {
+        int f = 0;
+        int n = 0;
+        while (true) {
+            if (f == filter.length() - 1 && filter.charAt(f) == '#') {
+                return true;
+            }
+            int filterEnd = end(filter, f);
+            int nameEnd = end(name, n);
+            boolean single = filterEnd - f == 1 && filter.charAt(f) == '+';
+            if (!single
+                    && (filterEnd - f != nameEnd - n
+                            || !filter.regionMatches(f, name, n, nameEnd - n))) {
+                return false;
+            }
+            boolean filterDone = filterEnd == filter.length();
+            boolean nameDone = nameEnd == name.length();
+            if (filterDone || nameDone) {
+                return nameDone && (filterDone || filter.startsWith("/#", filterEnd));
+            }
+            f = filterEnd + 1;
+            n = nameEnd + 1;
+        }
+    }
+
+    private static int end(String text, int from) {
+        int slash = text.indexOf('/', from);
+        return slash < 0 ? text.length() : slash;
+    }
+}

@@ -1,0 +1,84 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import io.mortise.kernel.config.HostRange;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.AccessRule.Effect;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Authorizes an operation on all topics with a name prefix, including future ones. A single rule
+ * must allow all of them, and no rule may deny any; doubtful cases are denied. Scans all rules, so
+ * it is meant only for administrative requests.
+ */
+final class TopicPrefixRules {
+    private static final String ANY = "*";
+    private static final Set<String> ANY_REGEX = Set.of(".*", "^.*", "^.*$");
+
+    private TopicPrefixRules() {}
+
+    static boolean allow(
+            Iterable<AccessRule> rules,
+            Principal principal,
+            List<String> groups,
+            String host,
+            Operation operation,
+            String prefix) {
+        int bit = Operations.bit(operation);
+        boolean allowed = false;
+        for (AccessRule stored : rules) {
+            AccessRule rule =
+                    concerns(stored, principal, groups, host)
+                            ? UserPlaceholder.resolve(stored, principal)
+                            : null;
+            if (rule == null) {
+                continue;
+            }
+            if (rule.effect() == Effect.ALLOW) {
+                allowed |=
+                        (Operations.allowed(rule.operation()) & bit) != 0
+                                && matchesAll(rule, prefix);
+            } else if ((Operations.denied(rule.operation()) & bit) != 0 && mayMatch(rule, prefix)) {
+                return false;
+            }
+        }
+        return allowed;
+    }
+
+    private static boolean concerns(
+            AccessRule rule, Principal principal, List<String> groups, String host) {
+        HostRange hosts = HostRange.parse(rule.host());
+        return rule.resourceType() == ResourceType.TOPIC
+                && rule.tenant().equals(principal.tenant())
+                && RulePrincipals.appliesTo(rule, principal, groups)
+                && (rule.host().equals(ANY)
+                        || rule.host().equals(host)
+                        || (hosts != null && hosts.contains(host)));
+    }
+
+    private static boolean matchesAll(AccessRule rule, String prefix) {
+        String pattern = rule.pattern();
+        return switch (rule.patternType()) {
+            case LITERAL -> pattern.equals(ANY);
+            case PREFIX -> prefix.startsWith(pattern);
+            case FILTER -> pattern.equals("#");
+            case REGEX -> ANY_REGEX.contains(pattern);
+        };
+    }
+
+    private static boolean mayMatch(AccessRule rule, String prefix) {
+        String pattern = rule.pattern();
+        return matchesAll(rule, prefix)
+                || switch (rule.patternType()) {
+                    case LITERAL, PREFIX -> pattern.startsWith(prefix);
+                    case FILTER -> pattern.startsWith(prefix) || pattern.startsWith("+");
+                    case REGEX -> !pattern.isEmpty();
+                };
+    }
+}

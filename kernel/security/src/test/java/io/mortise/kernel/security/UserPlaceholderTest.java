@@ -1,0 +1,115 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.security;
+
+import static io.mortise.spi.security.AccessRule.Effect.ALLOW;
+import static io.mortise.spi.security.AccessRule.Effect.DENY;
+import static io.mortise.spi.security.AccessRule.PatternType.FILTER;
+import static io.mortise.spi.security.AccessRule.PatternType.LITERAL;
+import static io.mortise.spi.security.AccessRule.PatternType.PREFIX;
+import static io.mortise.spi.security.AccessRule.PatternType.REGEX;
+import static io.mortise.spi.security.Operation.READ;
+import static io.mortise.spi.security.Operation.WRITE;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Principal;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What {@code {user}} in a rule matches. */
+class UserPlaceholderTest extends SecurityFixture {
+    private static Principal named(String name) {
+        return new Principal(TenantId.DEFAULT, name, false);
+    }
+
+    private void allowOwnTopics() {
+        rule(ALLOW, "User:*", FILTER, "plant/{user}/#", READ);
+        rule(ALLOW, "User:*", LITERAL, "{user}", READ);
+        rule(ALLOW, "User:*", PREFIX, "inbox/{user}/", READ);
+        rule(ALLOW, "User:*", REGEX, "^state/{user}$", READ);
+    }
+
+    private List<String> readable(Principal who, String name) {
+        return Stream.of("plant/%s/temp", "%s", "%s/below", "inbox/%s/1", "state/%s")
+                .map(it -> it.replace("%s", name))
+                .filter(it -> may(who, READ, it))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ann",
+                "a.n",
+                "a|bob",
+                "a\\E|b|\\Q",
+                "{user}",
+                "{client_id}",
+                "[[:alpha:]]",
+                "é n"
+            })
+    void aNameMatchesOnlyItsOwnText(String name) {
+        allowOwnTopics();
+
+        assertThat(readable(named(name), name)).hasSize(5);
+        for (String other : List.of("bob", "axn", "b", name + "x", "x" + name)) {
+            assertThat(readable(named(name), other)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ann/temp", "/", "+", "#", "*", "a*", "$SYS"})
+    void aNameThatIsNotOnePlainLevelGainsNothing(String name) {
+        allowOwnTopics();
+
+        assertThat(readable(named(name), name)).isEmpty();
+        assertThat(readable(named(name), "ann")).isEmpty();
+        assertThat(security.readRules(named(name))).isEmpty();
+        assertThat(security.allowedOnTopics(named(name), "127.0.0.1", READ, "ann")).isFalse();
+    }
+
+    @Test
+    void anonymousClientsGainNothing() {
+        allowOwnTopics();
+
+        assertThat(readable(Principal.ANONYMOUS, "ANONYMOUS")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ann", "a/b", "a#"})
+    void aDenialAppliesToEveryName(String name) {
+        rule(ALLOW, "User:*", LITERAL, "plant", WRITE);
+        rule(DENY, "User:*", FILTER, "plant/{user}/config", WRITE);
+
+        assertThat(may(named(name), WRITE, "plant/" + name + "/config")).isFalse();
+        assertThat(may(named(name), WRITE, "plant/bob/config")).isTrue();
+    }
+
+    @Test
+    void quotedTextInARegularExpressionIsNoPlaceholder() {
+        rule(ALLOW, "User:ann", REGEX, "^(\\Q{user}\\E|x\\{user})$", READ);
+
+        assertThat(may(ANN, READ, "{user}")).isTrue();
+        assertThat(may(ANN, READ, "x{user}")).isTrue();
+        assertThat(may(ANN, READ, "ann")).isFalse();
+    }
+
+    @Test
+    void sessionsSeeDifferentRulesForDifferentUsers() {
+        allowOwnTopics();
+
+        assertThat(security.readRules(ANN).stream().map(AccessRule::pattern))
+                .hasSize(4)
+                .contains("plant/ann/#", "ann", "inbox/ann/")
+                .doesNotContainAnyElementsOf(
+                        security.readRules(BOB).stream().map(AccessRule::pattern).toList());
+    }
+}

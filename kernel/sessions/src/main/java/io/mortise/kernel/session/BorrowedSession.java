@@ -1,0 +1,315 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.session;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.kernel.delivery.loop.LoopContext;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.TopicRoutes;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.NodeStream.Reply;
+import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.state.StateLog;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.Receiver;
+import io.mortise.spi.broker.Session.End;
+import io.mortise.spi.broker.Sessions.OpenCallback;
+import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * The backend of a session on a broker node. Confined to the session's event loop unless a method
+ * states otherwise.
+ *
+ * <p>It returns the session only when all its requests are answered, and then forgets it. A new
+ * active node can therefore trust the list of sessions that a broker node names.
+ */
+final class BorrowedSession implements SessionBackend, Journal.Store {
+    private static final Refusal UNKNOWN_OUTCOME =
+            new Refusal(
+                    Reason.NOT_READY,
+                    "a QoS 2 exchange was interrupted by a failover; connect again");
+
+    private final BorrowedSessions node;
+    private final long number;
+    private final SessionRequest request;
+    private final ResumedState state;
+    private final SessionRequests requests;
+    private final Journal journal;
+    private final RemoteClaims claims;
+    private final RemoteGroups groups;
+    private @Nullable LoopContext context;
+    private @Nullable RemotePublisher publisher;
+    private @Nullable OnlineSession session;
+    private @Nullable Registration permit;
+
+    /** Why the session must end before it has begun, or null. */
+    private @Nullable Refusal ending;
+
+    private int notSharedCount;
+    private int sharedCount;
+    private boolean returned;
+
+    BorrowedSession(
+            BorrowedSessions node,
+            long number,
+            SessionRequest request,
+            boolean kept,
+            ResumedState state) {
+        this.node = node;
+        this.number = number;
+        this.request = request;
+        this.state = state;
+        this.requests = new SessionRequests(number, node.window, this::execute);
+        this.journal =
+                new Journal(this, request.loop(), StateLog.key(tenant(), request.clientId()), kept);
+        this.claims = new RemoteClaims(requests);
+        this.groups = new RemoteGroups(requests, node.services);
+    }
+
+    private TenantId tenant() {
+        return request.principal().tenant();
+    }
+
+    /**
+     * Runs a task on the event loop, or returns the session if its plugin has stopped. Thread-safe.
+     */
+    boolean execute(Runnable task) {
+        try {
+            request.loop().execute(task);
+            return true;
+        } catch (RejectedExecutionException _) {
+            if (node.giveBack(number)) {
+                requests.discard();
+                nearlyCaughtUp();
+                node.contexts.forget(tenant(), request.loop());
+            }
+            return false;
+        }
+    }
+
+    // Opening.
+
+    /**
+     * Waits for a resume permit and the position table, and then passes the session to its
+     * connection.
+     */
+    void begin(NodeStream stream, Receiver receiver, OpenCallback callback) {
+        requests.resume(stream);
+        Journal.Confirmation load =
+                refusal -> {
+                    var _ =
+                            node.tables()
+                                    .load(tenant(), state.positions().tableId())
+                                    .whenComplete(
+                                            (table, failure) ->
+                                                    execute(
+                                                            () -> {
+                                                                if (failure == null) {
+                                                                    state.table(table);
+                                                                }
+                                                                opened(
+                                                                        failure == null
+                                                                                ? refusal
+                                                                                : TopicRoutes
+                                                                                        .refusal(
+                                                                                                failure),
+                                                                        receiver,
+                                                                        callback);
+                                                            }));
+                };
+        permit = node.throttle.request(tenant(), state, load::completed);
+        if (permit == null) {
+            load.completed(null);
+        }
+    }
+
+    private void opened(@Nullable Refusal refusal, Receiver receiver, OpenCallback callback) {
+        if (refusal == null && ending == null) {
+            context = node.contexts.acquire(tenant(), request.loop());
+            session = new OnlineSession(node, this, context, request, receiver, state);
+            callback.completed(session, null);
+        } else {
+            callback.completed(null, refusal == null ? ending : refusal);
+            closing(End.NORMAL);
+            journal.note(SessionEvents.disconnected(node.services.clock().wallMillis(), false));
+            ended(End.NORMAL);
+        }
+    }
+
+    // Requests of the active node, and failovers.
+
+    void end(Refusal reason) {
+        ending = reason;
+        if (session != null) {
+            session.fail(reason);
+        }
+    }
+
+    void inspect(Reply reply) {
+        if (session == null) {
+            reply.complete(null);
+        } else {
+            reply.sendWhenDone(
+                    session.snapshot()
+                            .thenApply(
+                                    it ->
+                                            it == null
+                                                    ? Wire.body()
+                                                    : SessionWire.putState(Wire.body(), it)));
+        }
+    }
+
+    /** Names the session on a new stream, and repeats its requests once it is accepted. */
+    void list(NodeStream stream) {
+        if (returned) {
+            return;
+        }
+        requests.interrupt();
+        // Only a stored session recognizes a repeated publish, and a queue repeats its message.
+        if ((session != null && session.isTransferring())
+                || (!journal.kept() && publisher != null && publisher.hasUnreleased())) {
+            abandon(UNKNOWN_OUTCOME);
+            return;
+        }
+        ByteBuf body = requests.body().writeLong(state.incarnation()).writeBoolean(journal.kept());
+        Wire.putList(body, claims.granted(), SessionWire::putFilter);
+        Wire.putList(body, groups.filters(), SessionWire::putFilter);
+        stream.call(
+                Op.ADOPT,
+                SessionWire.putRequest(body, request, null),
+                (_, refusal) ->
+                        execute(
+                                () -> {
+                                    if (refusal == null) {
+                                        requests.resume(stream);
+                                    } else if (!refusal.equals(NodeStream.BROKEN)) {
+                                        abandon(refusal);
+                                    }
+                                }));
+        sendCounts();
+        groups.rejoin();
+    }
+
+    /** Closes the connection, and leaves the session to be treated as after a crash. */
+    void abandon(Refusal why) {
+        giveBack();
+        end(why); // First, so that the client is not told that a publish was refused.
+        requests.fail(why);
+    }
+
+    private void giveBack() {
+        returned = true;
+        node.giveBack(number);
+    }
+
+    // The backend.
+
+    @Override
+    public Journal journal() {
+        return journal;
+    }
+
+    /** Events assign values, so the unanswered ones can be applied again in their order. */
+    @Override
+    public void append(ByteBuf event, Journal.@Nullable Confirmation then) {
+        requests.call(
+                Op.EVENT,
+                requests.body(event.readableBytes()).writeBytes(event),
+                (_, refusal) -> {
+                    if (then != null) {
+                        then.completed(refusal);
+                    }
+                });
+    }
+
+    @Override
+    public void settle(Runnable then) {
+        requests.whenIdle(then);
+    }
+
+    @Override
+    public SessionPublisher publisher(SessionBackend.Client client) {
+        publisher = new RemotePublisher(requireNonNull(context), requests, claims, client);
+        return publisher;
+    }
+
+    @Override
+    public RemoteGroups groups() {
+        return groups;
+    }
+
+    @Override
+    public @Nullable Refusal claim(AddressFilter filter) {
+        return claims.claim(filter);
+    }
+
+    @Override
+    public void retainClaim(AddressFilter filter) {
+        claims.retain(filter);
+    }
+
+    @Override
+    public void releaseClaim(AddressFilter filter) {
+        claims.release(filter);
+    }
+
+    @Override
+    public void noted(Map<PartitionKey, Long> positions) {
+        positions.forEach(
+                (partition, offset) -> {
+                    if (offset == StoredSession.UNSETTLED) {
+                        requests.send(Op.UNSETTLED, partition.write(requests.body()));
+                    }
+                });
+    }
+
+    @Override
+    public void count(int notShared, int shared) {
+        if (notShared != notSharedCount || shared != sharedCount) {
+            notSharedCount = notShared;
+            sharedCount = shared;
+            sendCounts();
+        }
+    }
+
+    private void sendCounts() {
+        requests.send(Op.COUNT, requests.body().writeInt(notSharedCount).writeInt(sharedCount));
+    }
+
+    @Override
+    public void nearlyCaughtUp() {
+        if (permit != null) {
+            permit.close();
+            permit = null;
+        }
+    }
+
+    @Override
+    public void closing(End end) {
+        nearlyCaughtUp();
+        if (end == End.NORMAL && request.will() != null) {
+            requests.send(Op.DISCARD_WILL, requests.body());
+        }
+    }
+
+    @Override
+    public void ended(End end) {
+        if (context != null) {
+            node.contexts.release(tenant(), context);
+        }
+        requests.whenIdle(this::giveBack);
+    }
+}

@@ -1,0 +1,91 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.delivery.append.PublishSequence;
+import io.mortise.kernel.delivery.feed.ClientSubscriber;
+import io.mortise.kernel.delivery.loop.ClientPublisher;
+import io.mortise.kernel.delivery.loop.LoopContext;
+import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.PublishCallback;
+import io.mortise.spi.broker.Session.ReleaseCallback;
+import io.mortise.spi.broker.Subscription;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Publishes for a session on the node that has the logs. */
+final class LocalPublisher implements SessionPublisher {
+    private final ClientPublisher publisher;
+    private final InboundPublishes inbound;
+    private @Nullable Runnable settled;
+
+    LocalPublisher(
+            SessionRegistry registry,
+            LoopContext context,
+            Journal journal,
+            ResumedState resumed,
+            SessionBackend.Client client) {
+        this.publisher = new ClientPublisher(context, client);
+        this.inbound =
+                new InboundPublishes(
+                        registry,
+                        context,
+                        journal,
+                        publisher,
+                        resumed,
+                        this::checkSettled,
+                        client::fail);
+    }
+
+    @Override
+    public void publish(Message message, @Nullable PublishCallback callback) {
+        publisher.publish(message, callback);
+    }
+
+    @Override
+    public void publishAuthorized(Message message, PublishCallback callback) {
+        publisher.publishAuthorized(message, callback);
+    }
+
+    @Override
+    public void publishExactlyOnce(int identifier, Message message, PublishCallback callback) {
+        inbound.publish(publisher.id(), identifier, message, callback);
+    }
+
+    @Override
+    public void release(int identifier, ReleaseCallback callback) {
+        inbound.release(identifier, callback);
+    }
+
+    @Override
+    public boolean publishable() {
+        return publisher.publishable();
+    }
+
+    @Override
+    public PublishSequence sequence() {
+        return publisher.sequence();
+    }
+
+    @Override
+    public void runInOrder(ClientSubscriber subscriber, List<Subscription> asked, Runnable change) {
+        publisher.runInOrder(subscriber, change);
+    }
+
+    @Override
+    public void settle(Runnable then) {
+        settled = then;
+        checkSettled();
+    }
+
+    private void checkSettled() {
+        Runnable then = settled;
+        if (then != null && inbound.underWay() == 0) {
+            settled = null;
+            publisher.settle(then);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.session;
+
+import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Uplink;
+import io.mortise.spi.TenantId;
+import io.netty.buffer.ByteBuf;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** A broker node's copies of the active node's position tables. */
+final class RemoteTables implements SharedTables {
+    private static final int CURRENT = -1;
+
+    private static final class Newest {
+        PositionTable table = PositionTable.NONE;
+
+        /** The sum of what sessions have reported as outdated since the last request. */
+        int stored = CURRENT;
+
+        boolean asking;
+    }
+
+    private final Uplink.Lane lane;
+
+    // Guarded by this.
+    private final Map<TenantId, Newest> newest = new HashMap<>();
+    private final LinkedHashMap<Long, CompletableFuture<PositionTable>> cache =
+            new LinkedHashMap<>(16, 0.75f, true);
+
+    RemoteTables(Uplink uplink) {
+        this.lane = uplink.lane(8);
+    }
+
+    private Newest of(TenantId tenant) {
+        return newest.computeIfAbsent(tenant, _ -> new Newest());
+    }
+
+    @Override
+    public synchronized PositionTable newest(TenantId tenant) {
+        return of(tenant).table;
+    }
+
+    @Override
+    public synchronized void outdated(
+            TenantId tenant, PositionTable table, int stored, boolean lasting) {
+        Newest current = of(tenant);
+        if (current.table.id() == table.id()) {
+            current.stored =
+                    Math.max(current.stored, PositionTables.FREE_POSITIONS)
+                            + (lasting ? Math.max(0, stored - PositionTables.FREE_POSITIONS) : 0);
+            if (current.stored > PositionTables.FREE_POSITIONS) {
+                ask(tenant, current);
+            }
+        }
+    }
+
+    @Override
+    public synchronized CompletableFuture<PositionTable> load(TenantId tenant, long id) {
+        CompletableFuture<PositionTable> table =
+                id == PositionTable.NONE.id()
+                        ? CompletableFuture.completedFuture(PositionTable.NONE)
+                        : cache.get(id);
+        if (table == null || table.isCompletedExceptionally()) {
+            table =
+                    lane.call(Op.TABLE, SessionWire.tenant(tenant).writeLong(id))
+                            .thenApply(body -> loaded(tenant, read(body)));
+            cache.put(id, table);
+            if (cache.size() > PositionTables.MAX_CACHED) {
+                cache.pollFirstEntry();
+            }
+        }
+        return table;
+    }
+
+    private static PositionTable read(ByteBuf body) {
+        return PositionTable.decode(body.readLong(), body);
+    }
+
+    private synchronized PositionTable loaded(TenantId tenant, PositionTable table) {
+        if (table.id() > newest(tenant).id()) {
+            of(tenant).table = table;
+        }
+        return table;
+    }
+
+    /** Asks for newer tables. Called periodically, because the active node deletes old ones. */
+    synchronized void refresh() {
+        newest.forEach(this::ask);
+    }
+
+    private void ask(TenantId tenant, Newest current) {
+        if (!current.asking) {
+            current.asking = true;
+            lane.call(
+                    Op.NEWEST_TABLE,
+                    SessionWire.tenant(tenant)
+                            .writeLong(current.table.id())
+                            .writeInt(current.stored),
+                    (body, _) -> answered(current, body));
+            current.stored = CURRENT;
+        }
+    }
+
+    private synchronized void answered(Newest current, ByteBuf body) {
+        current.asking = false;
+        if (body.isReadable()) {
+            current.table = read(body);
+            current.stored = CURRENT;
+        }
+    }
+}

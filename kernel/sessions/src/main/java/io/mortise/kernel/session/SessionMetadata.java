@@ -1,0 +1,59 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.session;
+
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
+import io.mortise.spi.security.Principal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** What sessions need to know of the broker's metadata. Thread-safe and non-blocking. */
+public interface SessionMetadata {
+    /** The metadata of a single node without users and rules. */
+    SessionMetadata EMPTY =
+            new SessionMetadata() {
+                @Override
+                public List<AccessRule> readRules(Principal user) {
+                    return List.of();
+                }
+
+                @Override
+                public boolean isRemoved(Principal user) {
+                    return false;
+                }
+
+                @Override
+                public @Nullable Refusal checkStorage(TenantId tenant) {
+                    return null;
+                }
+
+                @Override
+                public boolean storesFilterForms() {
+                    return true;
+                }
+
+                @Override
+                public boolean retainsDelayed() {
+                    return true;
+                }
+            };
+
+    /** Returns the rules that allow or deny a user to read topics. */
+    List<AccessRule> readRules(Principal user);
+
+    /** Returns true if the user has been deleted. */
+    boolean isRemoved(Principal user);
+
+    /** Returns a refusal if the tenant has reached its quota of stored bytes, otherwise null. */
+    @Nullable Refusal checkStorage(TenantId tenant);
+
+    /** Returns true if the feature level allows storing {@link FilterForms}. */
+    boolean storesFilterForms();
+
+    /** Returns true if the feature level allows delayed messages with the retain flag. */
+    boolean retainsDelayed();
+}

@@ -1,0 +1,16 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.session;
+
+import io.mortise.spi.Refusal;
+
+/** Receives the result of a claim, on the event loop of its request. */
+interface SessionRequester {
+    /** Creates the holder, which must not end before {@link #opened}. */
+    SessionHolder create(LocalBackend backend, ResumedState state);
+
+    void opened();
+
+    void refused(Refusal refusal);
+}

@@ -1,0 +1,253 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.manifest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.mortise.manifest.client.ApiException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Connectors. One is always changed in place, because deleting it would lose its positions. Changes
+ * name settings but never show their values, since any of them may hold a secret.
+ */
+final class ConnectorKind implements Kind {
+    static final ConnectorKind INSTANCE = new ConnectorKind();
+
+    /** The placeholder that the broker returns for a secret. */
+    private static final String HIDDEN = "***";
+
+    /** Finds a password in a URL or a connection string, unless it is a reference. */
+    private static final Pattern EMBEDDED_PASSWORD =
+            Pattern.compile(
+                    "(?i)://[^/@:\\s]*+:(?!\\$\\{[^}]*+}@)[^/@\\s]++@"
+                            + "|(password|pwd|secret|token)=(?![\"']?\\$\\{)[^&;\\s]");
+
+    private static final List<Field> FIELDS =
+            List.of(
+                    Field.required("name", "The connector's name, which is unique in the broker."),
+                    Field.required(
+                            "plugin",
+                            "The id of an installed plugin, such as connector-jdbc. It cannot"
+                                    + " change."),
+                    Field.optional(
+                            "topics",
+                            Field.Type.TEXTS,
+                            "The topics that a sink reads, or that a source may write to."),
+                    Field.optional(
+                            "settings",
+                            Field.Type.SETTINGS,
+                            "All settings. The broker resolves references such as"
+                                    + " ${env:MORTISE_SECRET_DB}."),
+                    Field.optional("paused", Field.Type.FLAG, "Default: false."));
+
+    private ConnectorKind() {}
+
+    @Override
+    public String name() {
+        return "connector";
+    }
+
+    @Override
+    public List<Field> fields() {
+        return FIELDS;
+    }
+
+    @Override
+    public String uniqueKey(String tenant, Resource resource) {
+        return resource.name();
+    }
+
+    @Override
+    public void plan(Planner planner) {
+        TenantApi api = planner.api();
+        Map<String, JsonNode> all = api.list("connectors", "name");
+        for (Resource connector : planner.declared(this)) {
+            JsonNode current = all.get(connector.name());
+            if (current != null && !belongsTo(api, current)) {
+                planner.refuse(
+                        connector,
+                        "name",
+                        "tenant '%s' has a connector of this name"
+                                .formatted(current.path("tenant").asText()));
+            } else if (current != null && !current.path("plugin").equals(connector.get("plugin"))) {
+                planner.refuse(
+                        connector,
+                        "plugin",
+                        "cannot change from '%s'; give the new connector another name"
+                                .formatted(current.path("plugin").asText()));
+            } else {
+                put(planner, connector, current);
+            }
+        }
+        all.values().removeIf(it -> !belongsTo(api, it));
+        for (String name : planner.surplus(this, all.keySet())) {
+            planner.add(
+                    Stage.DELETE_CONNECTORS,
+                    planner.change(Change.Action.DELETE, this, name, List.of()),
+                    () -> api.send("DELETE", TenantApi.path("connectors", name), null));
+        }
+    }
+
+    private static boolean belongsTo(TenantApi api, JsonNode connector) {
+        if (!connector.has("tenant")) {
+            throw Planner.brokerIsTooOld();
+        }
+        return connector.path("tenant").asText().equals(api.tenant());
+    }
+
+    private void put(Planner planner, Resource connector, @Nullable JsonNode current) {
+        JsonNode result;
+        try {
+            result = planner.api().send("POST", "/connectors/validate", connector.toJson());
+        } catch (ApiException refused) {
+            if (refused.isTemporary()) {
+                throw refused;
+            }
+            planner.refuse(
+                    connector,
+                    refused.status() == 404 ? "plugin" : "",
+                    String.valueOf(refused.getMessage()));
+            return;
+        }
+        for (JsonNode error : result.path("errors")) {
+            String setting = error.path("setting").asText();
+            planner.refuse(
+                    connector,
+                    setting.isEmpty() ? "" : "settings." + setting,
+                    error.path("message").asText());
+        }
+        if (current == null) {
+            planner.add(
+                    Stage.CONNECTORS,
+                    planner.change(
+                            Change.Action.CREATE,
+                            this,
+                            connector.name(),
+                            List.of("plugin: " + connector.text("plugin"))),
+                    () -> planner.api().send("POST", "/connectors", connector.toJson()));
+        } else if (result.has("changedSettings")) {
+            update(planner, connector, current, result.path("changedSettings"));
+        } else {
+            planner.refuse(connector, "", "comparing it needs the right to alter the connector");
+        }
+    }
+
+    private void update(
+            Planner planner, Resource connector, JsonNode current, JsonNode changedSettings) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        List<String> details = new ArrayList<>();
+        List<String> topics = texts(connector.get("topics"));
+        if (!Set.copyOf(topics).equals(Set.copyOf(texts(current.path("topics"))))) {
+            topics.forEach(patch.putArray("topics")::add);
+            details.add("topics: " + texts(current.path("topics")) + " -> " + topics);
+        }
+        for (String setting : texts(changedSettings)) {
+            JsonNode value = connector.get("settings").get(setting);
+            patch.withObjectProperty("settings").set(setting, value); // Null removes it.
+            details.add(setting + (value == null ? " removed" : " changed"));
+        }
+        boolean paused = connector.get("paused").asBoolean();
+        boolean switches = paused != current.path("paused").asBoolean();
+        if (switches) {
+            details.add(paused ? "paused" : "resumed");
+        }
+        String path = TenantApi.path("connectors", connector.name());
+        Runnable requests =
+                () -> {
+                    // In this order, it never runs with settings that were meant for its pause.
+                    if (switches && paused) {
+                        planner.api().send("POST", path + "/pause", null);
+                    }
+                    if (!patch.isEmpty()) {
+                        planner.api().send("PATCH", path, patch);
+                    }
+                    if (switches && !paused) {
+                        planner.api().send("POST", path + "/resume", null);
+                    }
+                };
+        if (!details.isEmpty()) {
+            planner.add(
+                    Stage.CONNECTORS,
+                    planner.change(Change.Action.UPDATE, this, connector.name(), details),
+                    requests);
+        }
+    }
+
+    private static List<String> texts(JsonNode list) {
+        return list.valueStream().map(JsonNode::asText).toList();
+    }
+
+    @Override
+    public List<ObjectNode> export(TenantApi api, String prefix) {
+        Collection<JsonNode> all = api.list("connectors", "name").values();
+        // The broker resolves these, so the connectors of all tenants share the variables.
+        var secrets =
+                new SecretNames(
+                        "MORTISE_SECRET",
+                        all.stream()
+                                .flatMap(
+                                        row ->
+                                                secretSettings(row).stream()
+                                                        .map(it -> secretKey(row, it)))
+                                .toList());
+        return all.stream()
+                .filter(row -> belongsTo(api, row) && row.path("name").asText().startsWith(prefix))
+                .map(row -> exported(api, row, secrets))
+                .toList();
+    }
+
+    private static List<String> secretSettings(JsonNode row) {
+        return row.path("settings")
+                .propertyStream()
+                .filter(
+                        it ->
+                                it.getValue().asText().equals(HIDDEN)
+                                        || EMBEDDED_PASSWORD.matcher(it.getValue().asText()).find())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static String secretKey(JsonNode row, String setting) {
+        return row.path("name").asText() + "/" + setting;
+    }
+
+    private static ObjectNode exported(TenantApi api, JsonNode row, SecretNames secrets) {
+        ObjectNode connector =
+                row.<ObjectNode>deepCopy().retain("name", "plugin", "topics", "settings", "paused");
+        for (String setting : secretSettings(row)) {
+            if (row.path("settings").path(setting).asText().equals(HIDDEN)) {
+                requireRunningPlugin(api, row);
+            }
+            connector
+                    .withObjectProperty("settings")
+                    .put(setting, secrets.reference(secretKey(row, setting)));
+        }
+        Stream.of("topics", "settings")
+                .filter(it -> row.path(it).isEmpty())
+                .forEach(connector::remove);
+        return row.path("paused").asBoolean() ? connector : connector.without("paused");
+    }
+
+    /** Without the plugin, the broker cannot tell which settings are secret, and hides them all. */
+    private static void requireRunningPlugin(TenantApi api, JsonNode row) {
+        String plugin = row.path("plugin").asText();
+        if (!api.get("/connector-plugins").findValuesAsText("plugin").contains(plugin)) {
+            throw new ApiException(
+                    409,
+                    "cannot export connector '%s': its plugin '%s' does not run, or the caller may not describe it"
+                            .formatted(row.path("name").asText(), plugin));
+        }
+    }
+}

@@ -1,0 +1,197 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.operator.cluster;
+
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
+import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Renders the objects that a resource owns. Claims and Secrets are not among them, so they outlive
+ * it.
+ */
+record ClusterObjects(Names names, ClusterSpec spec, OwnerReference owner) {
+    /** Marks the Services that a ServiceMonitor should scrape, as in the chart. */
+    private static final String COMPONENT = "app.kubernetes.io/component";
+
+    /**
+     * Returns all objects, the pods' configuration before the pods.
+     *
+     * @param members the number of members' pods, which differs from the spec's while it changes
+     * @param holdBrokers true if broker nodes keep their present template, while they still scale
+     * @param serving the pods to which the Services lead
+     */
+    List<HasMetadata> render(int members, boolean holdBrokers, Role serving) {
+        List<HasMetadata> objects = new ArrayList<>();
+        for (Role role : Role.values()) {
+            objects.add(
+                    new ConfigMapBuilder()
+                            .withMetadata(metadata(role).build())
+                            .withData(new ConfigFiles(names, spec).of(role))
+                            .build());
+            objects.add(disruptionBudget(role));
+        }
+        objects.add(clientService(serving));
+        objects.add(headlessService(serving));
+        if (Port.forClients(spec).stream().anyMatch(Port::external)) {
+            objects.add(externalService(serving));
+        }
+        objects.add(statefulSet(members));
+        objects.add(deployment(members, holdBrokers));
+        return objects;
+    }
+
+    private HasMetadata statefulSet(int members) {
+        return new StatefulSetBuilder()
+                .withMetadata(
+                        metadata(Role.MEMBER).withAnnotations(FixedField.annotations(spec)).build())
+                .withNewSpec()
+                .withReplicas(members)
+                .withServiceName(names.headless())
+                .withPodManagementPolicy("Parallel")
+                .withNewUpdateStrategy()
+                .withType("OnDelete") // The operator chooses the order and the moment.
+                .endUpdateStrategy()
+                .withSelector(selector(Role.MEMBER))
+                .withTemplate(new PodTemplate(names, spec, Role.MEMBER).render(members))
+                .withVolumeClaimTemplates(claimTemplate())
+                .endSpec()
+                .build();
+    }
+
+    private PersistentVolumeClaim claimTemplate() {
+        String storageClass = spec.persistence().storageClass();
+        return new PersistentVolumeClaimBuilder()
+                .withNewMetadata()
+                .withName(PodVolumes.DATA)
+                .withLabels(names.selector(Role.MEMBER))
+                .endMetadata()
+                .withNewSpec()
+                .withAccessModes("ReadWriteOnce")
+                .withStorageClassName(
+                        storageClass.isEmpty()
+                                ? null
+                                : storageClass.equals("-") ? "" : storageClass)
+                .withNewResources()
+                .addToRequests("storage", new Quantity(spec.persistence().size()))
+                .endResources()
+                .endSpec()
+                .build();
+    }
+
+    private HasMetadata deployment(int members, boolean paused) {
+        return new DeploymentBuilder()
+                .withMetadata(metadata(Role.BROKER).build())
+                .withNewSpec()
+                .withReplicas(spec.runningBrokers())
+                .withPaused(paused)
+                .withNewStrategy()
+                .withNewRollingUpdate()
+                .withNewMaxSurge(1)
+                .withNewMaxUnavailable(0)
+                .endRollingUpdate()
+                .endStrategy()
+                .withSelector(selector(Role.BROKER))
+                .withTemplate(new PodTemplate(names, spec, Role.BROKER).render(members))
+                .endSpec()
+                .build();
+    }
+
+    private HasMetadata disruptionBudget(Role role) {
+        return new PodDisruptionBudgetBuilder()
+                .withMetadata(metadata(role).build())
+                .withNewSpec()
+                .withNewMaxUnavailable(1)
+                .withSelector(selector(role))
+                .endSpec()
+                .build();
+    }
+
+    private HasMetadata clientService(Role serving) {
+        return new ServiceBuilder()
+                .withMetadata(
+                        metadata(Role.MEMBER)
+                                .addToLabels(COMPONENT, "clients")
+                                .withAnnotations(spec.service().annotations())
+                                .build())
+                .withNewSpec()
+                .withSelector(names.selector(serving))
+                .withPorts(Port.forClients(spec).stream().map(it -> port(it).build()).toList())
+                .endSpec()
+                .build();
+    }
+
+    private HasMetadata headlessService(Role serving) {
+        ObjectMetaBuilder metadata = metadata(Role.MEMBER).withName(names.headless());
+        if (serving == Role.BROKER) {
+            metadata.addToLabels(COMPONENT, "clients");
+        }
+        return new ServiceBuilder()
+                .withMetadata(metadata.build())
+                .withNewSpec()
+                .withClusterIP("None")
+                .withPublishNotReadyAddresses(true)
+                .withSelector(names.selector(Role.MEMBER))
+                .withPorts(Port.forMembers(spec).stream().map(it -> port(it).build()).toList())
+                .endSpec()
+                .build();
+    }
+
+    private HasMetadata externalService(Role serving) {
+        ClusterSpec.ExternalService settings = spec.externalService();
+        List<ServicePort> ports =
+                Port.forClients(spec).stream()
+                        .filter(Port::external)
+                        .map(it -> port(it).withNodePort(it.nodePort()).build())
+                        .toList();
+        return new ServiceBuilder()
+                .withMetadata(
+                        metadata(Role.MEMBER)
+                                .withName(names.external())
+                                .withAnnotations(settings.annotations())
+                                .build())
+                .withNewSpec()
+                .withType(settings.type())
+                .withExternalTrafficPolicy(settings.externalTrafficPolicy())
+                .withLoadBalancerSourceRanges(settings.loadBalancerSourceRanges())
+                .withSelector(names.selector(serving))
+                .withPorts(ports)
+                .endSpec()
+                .build();
+    }
+
+    private static ServicePortBuilder port(Port port) {
+        return new ServicePortBuilder()
+                .withName(port.name())
+                .withPort(port.number())
+                .withTargetPort(new IntOrString(port.name()));
+    }
+
+    private LabelSelector selector(Role role) {
+        return new LabelSelectorBuilder().withMatchLabels(names.selector(role)).build();
+    }
+
+    private ObjectMetaBuilder metadata(Role role) {
+        return new ObjectMetaBuilder()
+                .withName(role == Role.MEMBER ? names.base() : names.brokers())
+                .withNamespace(names.namespace())
+                .withLabels(names.labels(role))
+                .withOwnerReferences(owner);
+    }
+}

@@ -1,0 +1,208 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.operator.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.AffinityBuilder;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Renders the pod of a member or a broker node. The chart's _pod.tpl explains the choices. */
+record PodTemplate(Names names, ClusterSpec spec, Role role) {
+    /** The annotation by which an outdated member is recognized. */
+    static final String REVISION = "mortise.io/revision";
+
+    static final String CONTAINER = "mortise";
+    static final String ADMIN_USER = "MORTISE_ADMIN_USER";
+
+    private static final String DNS_OPTIONS =
+            "-Djava.security.properties=/etc/mortise/dns.properties -Dnetworkaddress.cache.ttl=1 ";
+
+    /** Returns the broker's container of a pod, to which a service mesh may have added others. */
+    static Container broker(PodSpec pod) {
+        return pod.getContainers().stream()
+                .filter(it -> it.getName().equals(CONTAINER))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /**
+     * Returns a checksum of the pod without its list of peers. Running members learn of new ones by
+     * themselves, so a change of their number restarts none.
+     */
+    String revision() {
+        return Checksum.of(builder(0).build());
+    }
+
+    PodTemplateSpec render(int members) {
+        return builder(members)
+                .editMetadata()
+                .addToAnnotations(REVISION, revision())
+                .endMetadata()
+                .build();
+    }
+
+    private PodTemplateSpecBuilder builder(int members) {
+        var volumes = new PodVolumes(names, spec, role);
+        return new PodTemplateSpecBuilder()
+                .withNewMetadata()
+                .addToLabels(spec.podLabels())
+                .addToLabels(names.labels(role))
+                .addToAnnotations(spec.podAnnotations())
+                .addToAnnotations(
+                        "checksum/config", Checksum.of(new ConfigFiles(names, spec).of(role)))
+                .endMetadata()
+                .withNewSpec()
+                .withEnableServiceLinks(false)
+                .withAutomountServiceAccountToken(false)
+                .withTerminationGracePeriodSeconds(spec.terminationGracePeriodSeconds())
+                .withSecurityContext(spec.podSecurityContext())
+                .withServiceAccountName(spec.serviceAccountName())
+                .withPriorityClassName(spec.priorityClassName())
+                .withNodeSelector(spec.nodeSelector())
+                .withTolerations(spec.tolerations())
+                .withAffinity(role == Role.MEMBER ? keepApart() : spec.affinity())
+                .withImagePullSecrets(
+                        spec.image().pullSecrets().stream().map(LocalObjectReference::new).toList())
+                .withContainers(container(members, volumes))
+                .withVolumes(volumes.volumes())
+                .endSpec();
+    }
+
+    private Container container(int members, PodVolumes volumes) {
+        ResourceRequirements own = role == Role.BROKER ? spec.brokers().resources() : null;
+        var container =
+                new ContainerBuilder()
+                        .withName(CONTAINER)
+                        .withImage(spec.image().repository() + ":" + spec.image().tag())
+                        .withImagePullPolicy(spec.image().pullPolicy())
+                        .withTerminationMessagePolicy("FallbackToLogsOnError")
+                        .withSecurityContext(spec.securityContext())
+                        .withResources(own == null ? spec.resources() : own)
+                        .withEnv(environment(members))
+                        .withVolumeMounts(volumes.mounts());
+        for (Port port : role == Role.MEMBER ? Port.forMembers(spec) : Port.forClients(spec)) {
+            container.addNewPort().withName(port.name()).withContainerPort(port.number()).endPort();
+        }
+        if (role == Role.MEMBER && spec.cluster().maintenance()) {
+            return container
+                    .withCommand("bash", "-c", "trap 'exit 0' TERM; while true; do sleep 1; done")
+                    .build();
+        }
+        container.withStartupProbe(probe("live", 2, 2, spec.startupSeconds() / 2));
+        if (role == Role.MEMBER) {
+            container.withLivenessProbe(
+                    probe("live", 10, 5, Math.max(6, spec.startupSeconds() / 10)));
+            container.withReadinessProbe(probe("in-sync", 3, 3, 6));
+        } else {
+            container.withLivenessProbe(probe("live", 10, 5, 6));
+            container.withReadinessProbe(probe("ready", 5, 5, 3));
+        }
+        return container.build();
+    }
+
+    private List<EnvVar> environment(int members) {
+        List<EnvVar> variables = new ArrayList<>();
+        variables.add(variable("MORTISE_CONF", "/etc/mortise"));
+        variables.add(variable("MORTISE_DATA", "/var/lib/mortise"));
+        if (role == Role.MEMBER) {
+            variables.add(variable(ADMIN_USER, spec.auth().user()));
+            variables.add(variable("MORTISE_ADMIN_PASSWORD_FILE", "/etc/mortise-admin/password"));
+        }
+        variables.add(variable("MORTISE_LOG_FORMAT", spec.logFormat()));
+        variables.add(variable("MORTISE_JAVA_OPTS", (DNS_OPTIONS + spec.javaOptions()).strip()));
+        if (role == Role.BROKER) {
+            variables.add(variable("MORTISE_ROLES", "[broker]"));
+        }
+        variables.add(
+                variable(
+                        role == Role.MEMBER ? "MORTISE_CLUSTER__PEERS" : "MORTISE_CLUSTER__META",
+                        peers(members)));
+        variables.add(variable("MORTISE_CLUSTER__KEY", "/etc/mortise-cluster/cluster.key"));
+        if (role == Role.MEMBER) {
+            variables.add(
+                    new EnvVarBuilder()
+                            .withName("MORTISE_NODE_ID")
+                            .withNewValueFrom()
+                            .withNewFieldRef()
+                            .withFieldPath("metadata.labels['apps.kubernetes.io/pod-index']")
+                            .endFieldRef()
+                            .endValueFrom()
+                            .build());
+        }
+        variables.addAll(spec.extraEnv());
+        return variables;
+    }
+
+    private String peers(int members) {
+        String domain = names.host(names.headless(), spec);
+        return IntStream.range(0, members)
+                .mapToObj(
+                        id ->
+                                "\""
+                                        + id
+                                        + "@"
+                                        + names.pod(id)
+                                        + "."
+                                        + domain
+                                        + ":"
+                                        + spec.cluster().port()
+                                        + "\"")
+                .collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private Affinity keepApart() {
+        PodAffinityTerm term =
+                new PodAffinityTermBuilder()
+                        .withTopologyKey(spec.cluster().topologyKey())
+                        .withNewLabelSelector()
+                        .withMatchLabels(names.selector(role))
+                        .endLabelSelector()
+                        .build();
+        var rules = new AffinityBuilder(spec.affinity()).editOrNewPodAntiAffinity();
+        if (spec.cluster().antiAffinity().equals("required")) {
+            rules.addToRequiredDuringSchedulingIgnoredDuringExecution(term);
+        } else {
+            rules.addToPreferredDuringSchedulingIgnoredDuringExecution(
+                    new WeightedPodAffinityTerm(term, 100));
+        }
+        return rules.endPodAntiAffinity().build();
+    }
+
+    private Probe probe(String health, int periodSeconds, int timeoutSeconds, int failures) {
+        boolean tls = requireNonNull(spec.listeners().get(Port.ADMIN)).tlsSecret() != null;
+        return new ProbeBuilder()
+                .withNewHttpGet()
+                .withPath("/health/" + health)
+                .withNewPort(Port.ADMIN)
+                .withScheme(tls ? "HTTPS" : "HTTP")
+                .endHttpGet()
+                .withPeriodSeconds(periodSeconds)
+                .withTimeoutSeconds(timeoutSeconds)
+                .withFailureThreshold(failures)
+                .build();
+    }
+
+    private static EnvVar variable(String name, String value) {
+        return new EnvVarBuilder().withName(name).withValue(value).build();
+    }
+}

@@ -1,0 +1,43 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.operator.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The members by id, as the active node sees them. */
+record Roster(int active, SortedMap<Integer, State> members) {
+    enum State {
+        IN_SYNC,
+        /** It is joining, catching up or unreachable. */
+        BEHIND,
+        LEAVING
+    }
+
+    /** Reads {@code replication} of the response to {@code GET /api/v1/cluster}. */
+    static Roster of(JsonNode replication) {
+        SortedMap<Integer, State> members = new TreeMap<>();
+        for (JsonNode member : replication.path("members")) {
+            String membership = member.path("membership").asText();
+            boolean inSync = membership.equals("voter") && member.path("inSync").asBoolean();
+            members.put(
+                    member.path("id").asInt(),
+                    membership.equals("leaving")
+                            ? State.LEAVING
+                            : inSync ? State.IN_SYNC : State.BEHIND);
+        }
+        return new Roster(replication.path("active").asInt(-1), members);
+    }
+
+    /** Returns the id of a member that is leaving, or -1. */
+    int leaving() {
+        return members.entrySet().stream()
+                .filter(it -> it.getValue() == State.LEAVING)
+                .mapToInt(Map.Entry::getKey)
+                .findFirst()
+                .orElse(-1);
+    }
+}

@@ -1,0 +1,50 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.operator.cluster;
+
+/** The operator's next action on a cluster's members. */
+sealed interface Step {
+    /** Returns the reason of the condition {@code Ready}. */
+    default String reason() {
+        return switch (this) {
+            case Scale _, Remove _ -> "Scaling";
+            case Restart _, Replace _ -> "Updating";
+            case Wait wait -> wait.phase();
+            case Done done -> done.state();
+        };
+    }
+
+    /** Returns the message of the condition {@code Ready}. */
+    default String message() {
+        return switch (this) {
+            case Scale scale -> "Changing the number of pods to " + scale.replicas();
+            case Remove remove -> "Removing node " + remove.id();
+            case Restart restart -> "Restarting node " + restart.id();
+            case Replace replace -> "Replacing the pod of node " + replace.id();
+            case Wait wait -> wait.cause();
+            case Done done -> done.description();
+        };
+    }
+
+    /** Sets the StatefulSet's number of pods. */
+    record Scale(int replicas) implements Step {}
+
+    /** Asks the cluster to remove a member. */
+    record Remove(int id) implements Step {}
+
+    /** Evicts an outdated pod, within the disruption budget. */
+    record Restart(int id) implements Step {}
+
+    /** Deletes an outdated pod on which no service depends. */
+    record Replace(int id) implements Step {}
+
+    /** Does nothing until the cause has passed. */
+    record Wait(String phase, String cause) implements Step {}
+
+    /** The members are as the spec asks. */
+    record Done(String state, String description) implements Step {
+        static final Done SERVING = new Done("Ready", "All members are up to date and in sync");
+        static final Done STOPPED = new Done("Stopped", "replicaCount is 0");
+        static final Done MAINTENANCE = new Done("Maintenance", "The pods run no broker");
+    }
+}

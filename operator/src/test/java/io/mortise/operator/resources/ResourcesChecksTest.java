@@ -1,0 +1,124 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.operator.resources;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.mortise.operator.resources.ResourcesStatus.FieldProblem;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+
+/** The checks that need no broker, and the limits. */
+final class ResourcesChecksTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    broker: {}                                                        | spec.broker: must have either
+                    broker: {cluster: a, url: 'http://a', secret: s}                  | spec.broker: must have either
+                    broker: {cluster: other/a}                                        | spec.broker.cluster: must be the name
+                    broker: {url: 'http://a', secret: ../s}                           | spec.broker.secret: must be the name
+                    tenant: false                                                     | spec.tenant: needs quotes
+                    users: [{name: a, groups: [8]}]                                   | spec.users[0].groups: needs quotes
+                    users: [{name: a, signingSecret: '${env:A}'}]                     | spec.users[0].signingSecret: must have the form
+                    connectors: [{name: a, plugin: b, settings: {c: '${secret:d:e}'}}] | spec.connectors[0].settings: the broker resolves
+                    """)
+    void refuses(String spec, String message) {
+        assertThatThrownBy(() -> ResourcesSpec.parse(resource("a", spec)))
+                .hasMessageStartingWith(message);
+    }
+
+    @Test
+    void limitsTheReferencesToSecrets() {
+        String users =
+                "{name: a, password: '${secret:s:k}'},"
+                        .repeat(ResourcesSpec.MAX_SECRET_REFERENCES + 1);
+
+        assertThatThrownBy(() -> ResourcesSpec.parse(resource("a", "users: [" + users + "]")))
+                .hasMessageStartingWith("spec.users: has more than 500 references");
+    }
+
+    @Test
+    void limitsTheStatus() {
+        Outcome outcome =
+                Outcome.of(
+                        Outcome.Reason.REFUSED,
+                        Collections.nCopies(99, new FieldProblem("spec", "x\n".repeat(5_000))));
+
+        assertThat(outcome.problems()).hasSize(Outcome.MAX_ENTRIES);
+        assertThat(outcome.message()).hasSize(Outcome.MAX_TEXT_LENGTH).doesNotContain("\n");
+    }
+
+    @Test
+    void limitsThePassesOfEachBroker() {
+        var slots = new BrokerSlots();
+        for (int i = 0; i < BrokerSlots.MAX_PASSES; i++) {
+            assertThat(slots.tryAcquire("slow")).isTrue();
+        }
+
+        assertThat(slots.tryAcquire("slow")).isFalse();
+        assertThat(slots.tryAcquire("other")).isTrue();
+        slots.release("slow");
+        assertThat(slots.tryAcquire("slow")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    topics: [{name: t}]                  | topics: [{name: t, partitions: 2}]                         | younger
+                    topics: [{name: t}]                  | topics: [{name: t}]                                        | none
+                    topics: [{name: t}]                  | {tenant: b, topics: [{name: t, partitions: 2}]}            | none
+                    topics: [{name: t}]                  | {broker: {cluster: b}, topics: [{name: t, partitions: 2}]} | none
+                    {prune: true, topics: []}            | topics: [{name: t}]                                        | older
+                    {prune: true, topics: []}            | {broker: {clutser: a}, topics: [{name: t}]}                | older
+                    {prune: true, topics: [{name: t}]}   | topics: [{name: t}]                                        | none
+                    {prune: true, users: []}             | topics: [{name: t}]                                        | none
+                    {prune: true, prefix: a, topics: []} | topics: [{name: t}]                                        | none
+                    {prune: true, tenants: []}           | tenants: [{name: t}]                                       | none
+                    {prune: true, prefix: a, bindings: []} | bindings: [{source: a, destination: b}]                  | none
+                    {prune: true, prefix: b, bindings: []} | bindings: [{source: a, destination: b}]                  | older
+                    {prune: true, prefix: a, rules: []}  | rules: [{principal: 'User:ann', pattern: t}]               | older
+                    {prune: true, prefix: a, rules: []}  | rules: [{principal: 'User:bob', pattern: a}]               | none
+                    """)
+    void findsWhoYields(String olderSpec, String youngerSpec, String expected) throws IOException {
+        MortiseResources older = resource("older", olderSpec);
+        MortiseResources younger = resource("a-younger", youngerSpec);
+        younger.getMetadata().setCreationTimestamp("2026-01-02T00:00:00Z");
+        List<MortiseResources> both = List.of(younger, older);
+
+        assertThat(Conflicts.of(older, both)).hasSize(expected.equals("older") ? 1 : 0);
+        assertThat(Conflicts.of(younger, both)).hasSize(expected.equals("younger") ? 1 : 0);
+    }
+
+    private static MortiseResources resource(String name, String yaml) throws IOException {
+        ObjectNode spec = (ObjectNode) new YAMLMapper().readTree(yaml);
+        if (!spec.has("broker")) {
+            spec.putObject("broker").put("cluster", "a");
+        }
+        var resource = new MortiseResources();
+        resource.setMetadata(
+                new ObjectMetaBuilder()
+                        .withNamespace("apps")
+                        .withName(name)
+                        .withCreationTimestamp("2026-01-01T00:00:00Z")
+                        .build());
+        resource.setSpec(spec);
+        return resource;
+    }
+}

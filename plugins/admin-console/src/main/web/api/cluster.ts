@@ -1,0 +1,52 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useResource } from "./hooks";
+
+/** A log directory of a member. Sizes are -1 if unknown. */
+export interface Disk {
+  path: string;
+  offline: string | null;
+  full: boolean;
+  totalBytes: number;
+  freeBytes: number;
+}
+
+export interface Member {
+  id: number;
+  address: string;
+  role: "active" | "passive" | "opening" | "copying" | "unreachable";
+  /** Absent if a node of release 0.6.0 answers. */
+  membership?: "joining" | "voter" | "leaving";
+  version: string | null;
+  commitIndex: number;
+  inSync: boolean;
+  resources?: { disks: Disk[] } | null;
+}
+
+/** The figures are null on a passive member, and while the node is not connected. */
+export interface BrokerNode {
+  id: number;
+  version: string;
+  ready: boolean | null;
+  connections: number | null;
+  relayedConnections: number | null;
+  sessions: number | null;
+}
+
+export interface Replication {
+  active: number;
+  term: number;
+  members: Member[];
+  brokers?: BrokerNode[];
+  warnings: string[];
+}
+
+export interface Cluster {
+  /** The node that has answered. */
+  node: { id: number };
+  /** Absent on a single node. */
+  replication?: Replication;
+}
+
+export const useCluster = () => useResource<Cluster>("/cluster");

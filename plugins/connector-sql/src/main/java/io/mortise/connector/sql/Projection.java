@@ -1,0 +1,69 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Computes the value and the key of a result from a row. */
+final class Projection<R> {
+    private final @Nullable Evaluator<R> star;
+    private final Map<String, Evaluator<R>> columns = new LinkedHashMap<>();
+    private final @Nullable Evaluator<R> key;
+
+    Projection(TermCompiler<R> compiler, QueryParser.Parsed statement, @Nullable Term key) {
+        Term all = statement.star();
+        this.star = all == null || statement.columns().isEmpty() ? null : compiler.compile(all);
+        statement.columns().forEach((name, term) -> columns.put(name, compiler.compile(term)));
+        this.key = key == null ? null : compiler.compile(key);
+    }
+
+    /** Returns true for a plain {@code SELECT *}, whose result is the input. */
+    boolean copiesInput() {
+        return columns.isEmpty();
+    }
+
+    byte[] value(R row) {
+        return value(row, Set.of());
+    }
+
+    byte[] value(R row, Set<String> omittedColumns) {
+        var json = new StringBuilder(128).append('{');
+        Object payload = star == null ? null : star.evaluate(row);
+        if (payload instanceof Map<?, ?> fields) {
+            fields.forEach(
+                    (name, value) -> {
+                        if (!columns.containsKey((String) name)) {
+                            JsonWriter.appendField(json, (String) name, value);
+                        }
+                    });
+        } else if (payload != null) {
+            throw Values.expected("an object for *", payload);
+        }
+        for (Map.Entry<String, Evaluator<R>> column : columns.entrySet()) {
+            if (omittedColumns.contains(column.getKey())) {
+                continue;
+            }
+            try {
+                JsonWriter.appendField(json, column.getKey(), column.getValue().evaluate(row));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "column " + column.getKey() + ": " + e.getMessage(), e);
+            }
+        }
+        return json.append('}').toString().getBytes(UTF_8);
+    }
+
+    byte @Nullable [] key(R row, byte @Nullable [] defaultKey) {
+        if (key == null) {
+            return defaultKey;
+        }
+        Object value = key.evaluate(row);
+        return value == null ? null : Casts.text(value).getBytes(UTF_8);
+    }
+}

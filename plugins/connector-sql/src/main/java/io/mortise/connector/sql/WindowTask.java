@@ -1,0 +1,161 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.connector.sql;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mortise.spi.connector.Output;
+import io.mortise.spi.connector.RecordProcessor;
+import io.mortise.spi.connector.SinkRecord;
+import io.mortise.spi.connector.SourceRecord;
+import io.mortise.spi.connector.TaskContext;
+import io.mortise.spi.runtime.Clock;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a query with windows: assigns records to them, and decides when they close. */
+final class WindowTask extends RecordProcessor {
+    static final String LATE_RECORDS = "late_records";
+
+    /** A shorter backlog or open transaction does not restart the wait for the clock. */
+    private static final long BRIEF_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A shorter pause of the input never lets the clock close a window, even without a grace. */
+    private static final long MIN_QUIET_MILLIS = 1_000;
+
+    private final TaskContext context;
+    private final Clock clock;
+    private final WindowQuery query;
+    private final WindowSpec spec;
+    private final WindowResults results;
+    private final String lateTopic;
+
+    /** Null while the task is stopped. */
+    private @Nullable WindowState state;
+
+    private boolean aggregatedSinceFlush;
+    private long quietSinceNanos;
+    private long lastCaughtUpNanos;
+    private long previousFlushMillis;
+
+    WindowTask(TaskContext context, Clock clock) {
+        super(context);
+        this.context = context;
+        this.clock = clock;
+        this.query = new QueryPlanner(context.settings()).windowed();
+        this.spec = QuerySettings.window(context.settings());
+        this.results = new WindowResults(context, query);
+        this.lateTopic = QuerySettings.lateTopic(context.settings());
+    }
+
+    @Override
+    public Map<SinkPartition, Long> start(List<SinkPartition> partitions) {
+        state = new WindowState(spec, query.aggregates(), context.output());
+        quietSinceNanos = clock.nanoTime();
+        lastCaughtUpNanos = quietSinceNanos;
+        previousFlushMillis = clock.wallMillis();
+        return Map.of();
+    }
+
+    @Override
+    protected void process(SinkRecord record) {
+        var row = new InputRow(record, query.fields());
+        if (!Values.isTrue(query.where().evaluate(row))) {
+            return;
+        }
+        WindowState windows = requireNonNull(state);
+        long now = clock.wallMillis();
+        long time = time(row, now);
+        List<WindowState.Update> updates = windows.prepare(time, groupValues(row), inputs(row));
+        if (windows.isLate(time)) {
+            context.output()
+                    .emit(
+                            new SourceRecord(
+                                    lateTopic,
+                                    -1,
+                                    record.timestampMillis(),
+                                    record.key(),
+                                    record.value(),
+                                    record.headers(),
+                                    null));
+            context.output().increment(LATE_RECORDS);
+        }
+        // Nothing rejects the record from here on. Its time is capped, so that one device
+        // with a fast clock does not close the windows of all others.
+        long cap = record.timestampMillis() < 0 ? now : Math.min(now, record.timestampMillis());
+        windows.advance(Math.min(time, cap) - spec.graceMillis(), results);
+        windows.apply(updates);
+        aggregatedSinceFlush |= !updates.isEmpty();
+    }
+
+    /**
+     * Lets the clock close windows if the task has been caught up and idle for the grace period.
+     * That gives publishers time to reconnect after a failover. The time of the previous flush is
+     * used, because only that is certain to precede the read that found no more records.
+     */
+    @Override
+    public @Nullable Map<SinkPartition, Long> flush() {
+        WindowState windows = requireNonNull(state);
+        Output output = context.output();
+        if (output.caughtUp()) {
+            lastCaughtUpNanos = clock.nanoTime();
+        }
+        if (output.endOfInput()) {
+            windows.closeUntil(Long.MAX_VALUE, results);
+        } else if (aggregatedSinceFlush || clock.nanoTime() - lastCaughtUpNanos > BRIEF_LAG_NANOS) {
+            quietSinceNanos = clock.nanoTime();
+        } else if (output.caughtUp()
+                && TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - quietSinceNanos)
+                        >= Math.max(spec.graceMillis(), MIN_QUIET_MILLIS)) {
+            windows.closeUntil(previousFlushMillis - spec.graceMillis(), results);
+        }
+        aggregatedSinceFlush = false;
+        previousFlushMillis = clock.wallMillis();
+        windows.save();
+        return null;
+    }
+
+    @Override
+    public void stop() {
+        state = null;
+    }
+
+    private long time(InputRow row, long nowMillis) {
+        long time = Casts.epochMillis(query.time().evaluate(row));
+        if (time < 0) {
+            throw new IllegalArgumentException("the record's time is before 1970");
+        }
+        if (time > nowMillis + spec.futureMillis()) {
+            throw new IllegalArgumentException(
+                    "the record's time "
+                            + Instant.ofEpochMilli(time)
+                            + " is further in the future than "
+                            + QuerySettings.FUTURE
+                            + " allows");
+        }
+        return time;
+    }
+
+    private List<?> groupValues(InputRow row) {
+        List<@Nullable Object> values = new ArrayList<>(query.groups().size());
+        for (Evaluator<InputRow> group : query.groups()) {
+            Object value = group.evaluate(row);
+            values.add(value == null ? null : Values.normalized(Values.scalar(value)));
+        }
+        return values;
+    }
+
+    private List<?> inputs(InputRow row) {
+        List<@Nullable Object> values = new ArrayList<>(query.arguments().size());
+        for (Evaluator<InputRow> argument : query.arguments()) {
+            values.add(argument.evaluate(row));
+        }
+        return values;
+    }
+}

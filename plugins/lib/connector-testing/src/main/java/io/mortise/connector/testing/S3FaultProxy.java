@@ -1,0 +1,145 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.connector.testing;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An HTTP proxy on loopback that adds latency, errors and lost answers, and records the requests.
+ */
+public final class S3FaultProxy implements AutoCloseable {
+    private static final Pattern LENGTH = Pattern.compile("(?im)^content-length: *(\\d+)");
+
+    private final ServerSocket server = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
+    private final int target;
+    private final Queue<String> requests = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger count = new AtomicInteger();
+    private volatile int delayMillis;
+    private volatile int faultInterval = Integer.MAX_VALUE;
+    private volatile @Nullable String canned;
+
+    public S3FaultProxy(int target) throws IOException {
+        this.target = target;
+        Thread.startVirtualThread(this::accept);
+    }
+
+    public String endpoint() {
+        return "http://127.0.0.1:" + server.getLocalPort();
+    }
+
+    /** Returns the head of each request so far. */
+    public Queue<String> requests() {
+        return requests;
+    }
+
+    /** Sets the delay, in steps of 100 ms, also for the requests that are waiting. */
+    public void delay(int millis) {
+        delayMillis = millis;
+    }
+
+    /** Gives every n-th request a 503, no answer or half an answer, in turn. */
+    public void failEvery(int interval) {
+        faultInterval = interval;
+    }
+
+    /** Answers all requests by itself, until {@link #forward}. */
+    public void answer(int status, String body) {
+        canned = response(status, body);
+    }
+
+    public void forward() {
+        canned = null;
+    }
+
+    private static String response(int status, String body) {
+        return "HTTP/1.1 "
+                + status
+                + " \r\nConnection: close\r\nContent-Length: "
+                + body.length()
+                + "\r\n\r\n"
+                + body;
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = server.accept();
+                Thread.startVirtualThread(() -> serve(client));
+            }
+        } catch (IOException _) {
+            // The proxy was closed.
+        }
+    }
+
+    private void serve(Socket client) {
+        try (client) {
+            var in = new BufferedInputStream(client.getInputStream());
+            String head = readHead(in);
+            Matcher length = LENGTH.matcher(head);
+            byte[] body = in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
+            requests.add(head);
+            for (int waited = 0; waited < delayMillis; waited += 100) {
+                Thread.sleep(100);
+            }
+            int number = count.incrementAndGet();
+            int fault = number % faultInterval == 0 ? number / faultInterval % 3 : -1;
+            String own =
+                    fault == 2 ? response(503, "<Error><Code>SlowDown</Code></Error>") : canned;
+            if (own != null) {
+                client.getOutputStream().write(own.getBytes(ISO_8859_1));
+                return;
+            }
+            try (var upstream = new Socket(InetAddress.getLoopbackAddress(), target)) {
+                upstream.getOutputStream()
+                        .write(
+                                head.replaceAll("(?im)^connection:.*\r\n", "")
+                                        .replace("\r\n\r\n", "\r\nConnection: close\r\n\r\n")
+                                        .getBytes(ISO_8859_1));
+                upstream.getOutputStream().write(body);
+                if (fault < 0) {
+                    byte[] piece = new byte[128 << 10];
+                    for (int read; (read = upstream.getInputStream().read(piece)) > 0; ) {
+                        client.getOutputStream().write(piece, 0, read);
+                    }
+                } else {
+                    byte[] answer = upstream.getInputStream().readAllBytes();
+                    client.getOutputStream().write(answer, 0, fault * answer.length / 2);
+                }
+            }
+        } catch (IOException | InterruptedException _) {
+            // The client sees a closed connection.
+        }
+    }
+
+    private static String readHead(InputStream in) throws IOException {
+        var head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
+            int next = in.read();
+            if (next < 0) {
+                throw new IOException("the request is incomplete");
+            }
+            head.append((char) next);
+        }
+        return head.toString();
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+}

@@ -1,0 +1,65 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.connector;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.Map;
+
+/**
+ * Collects the records and the changes of state that a task of a {@link ProcessorConnector}
+ * produces, until the broker commits them. Methods may be called only from within the task's {@code
+ * start}, {@code put}, {@code flush} and {@code finish}, on the calling thread.
+ */
+@ProviderType
+public interface Output {
+    /**
+     * The limit on a connector's state: its keys and values in UTF-8, and {@link
+     * #STATE_ENTRY_BYTES} for each entry. The connector fails if a commit would exceed it.
+     */
+    int MAX_STATE_BYTES = 8 << 20;
+
+    /** The bytes that each entry of the state counts in addition to its key and value. */
+    int STATE_ENTRY_BYTES = 16;
+
+    /**
+     * Adds a record to the next commit. Records keep their order within each partition. Formats and
+     * transforms do not apply to it, and its position must be null. May block.
+     *
+     * @throws IllegalArgumentException if this record can never be written, for example because it
+     *     is too large. Nothing was emitted, so the task may reject its input and continue. The
+     *     task must let any other exception propagate
+     */
+    void emit(SourceRecord record);
+
+    /**
+     * Increments a counter when the next commit succeeds, so a retry counts nothing twice.
+     *
+     * @throws IllegalStateException if the name is not among {@link ProcessorConnector#counters}
+     */
+    void increment(String counter);
+
+    /** Returns an immutable copy of the state as of the last commit. */
+    Map<String, String> state();
+
+    /**
+     * Adds a change of the state to the next commit.
+     *
+     * @param value the new value, or null to remove the entry
+     * @throws IllegalStateException if {@link ProcessorConnector#stateSignature} is empty
+     */
+    void setState(String key, @Nullable String value);
+
+    /**
+     * Returns true if the task has received all records that were stored when its latest batch was
+     * read, and no input has an open transaction. Can be true only in {@link SinkTask#flush}.
+     */
+    boolean caughtUp();
+
+    /**
+     * Returns true in the last {@link SinkTask#flush} of a trial run. The task should then emit
+     * what it has held back, such as open windows. Always false for a running connector.
+     */
+    boolean endOfInput();
+}

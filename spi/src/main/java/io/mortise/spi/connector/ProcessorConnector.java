@@ -1,0 +1,75 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.connector;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.List;
+
+/**
+ * A connector from topics to topics. Its tasks receive records as a sink's do, and write to {@link
+ * TaskContext#output}. After each {@link SinkTask#flush}, the broker commits the emitted records,
+ * the changes of state and the input positions in one transaction.
+ *
+ * <p>A task follows these rules, which {@link RecordProcessor} implements for the simple case:
+ *
+ * <ul>
+ *   <li>{@code start} discards everything that the task has in memory, loads {@link Output#state}
+ *       and returns an empty map. It is called again on the same object after a failure.
+ *   <li>{@code flush} returns null. By then, all effects of the records passed to {@code put} are
+ *       in the output. A processor with state is flushed about five times per second while idle.
+ *   <li>A rejected record has no effect. If {@code put} throws a {@link RejectedRecordException} or
+ *       a {@link PartialWriteException}, the later records have none either; the broker then calls
+ *       {@code flush} and commits the earlier ones. After any other exception it commits nothing.
+ * </ul>
+ *
+ * <p>{@link #keepsPositions} must return false, and records always arrive in offset order. If
+ * {@link #preview} returns null, a trial run uses a real task with an empty state, and shows its
+ * output without storing it. A processor that changes another system must therefore implement
+ * {@code preview}.
+ */
+@ConsumerType
+public interface ProcessorConnector extends SinkConnector {
+    /**
+     * Returns the names of all topics that tasks may emit to. The user who defines the connector
+     * must be allowed to write to them, and none may be an input. A missing topic is created as for
+     * any publisher. Called only with valid settings.
+     */
+    List<String> outputs(Settings settings);
+
+    /**
+     * Describes the settings on which the meaning of the state depends, such as the grouping and
+     * the window size of a query. If state was stored with another signature, the connector fails
+     * until an operator resets its positions, which also deletes the state.
+     *
+     * <p>A processor with state has one task, which receives all its partitions merged in append
+     * order. Records of Kafka producers are merged by their timestamps.
+     *
+     * @return a text of any length, or an empty string for a processor without state
+     */
+    default String stateSignature(Settings settings) {
+        return "";
+    }
+
+    /**
+     * Returns the names of the counters for {@link Output#increment}, such as {@code late_records}.
+     * They appear in the connector's status and metrics, and are not stored.
+     */
+    default List<String> counters(Settings settings) {
+        return List.of();
+    }
+
+    @Override
+    default Guarantee guarantee(Settings settings) {
+        return Guarantee.EXACTLY_ONCE;
+    }
+
+    /** Does nothing, which suits a processor that uses no other system. */
+    @Override
+    default void test(TaskContext context) throws Exception {}
+
+    @Override
+    default boolean needsOriginalTimestamps() {
+        return true;
+    }
+}

@@ -1,0 +1,78 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.spi.protocol;
+
+import io.mortise.spi.Refusal;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.security.Principal;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Implemented by a {@link Protocol} whose exchanges, queues, bindings and policies the
+ * administration can declare. It covers only objects that last until they are deleted: not the
+ * built-in, transient, exclusive, auto-delete or server-named ones, nor their bindings.
+ *
+ * <p>Methods may be called from any thread that may block. They throw a {@link
+ * io.mortise.spi.RefusedException} if a request is refused, or if the stored objects are not loaded
+ * yet.
+ */
+@ConsumerType
+public interface ProtocolTopology {
+    /**
+     * Returns all of a tenant's objects of one type, in no defined order. The kernel checks who may
+     * see them.
+     */
+    <T extends TopologyObject> Stream<T> objects(TenantId tenant, Class<T> type);
+
+    /**
+     * Finds what {@link #put} would do, and changes nothing.
+     *
+     * @param planned exchanges and queues that will exist by then, as the ends of a binding
+     */
+    Check check(Actor actor, TopologyObject object, List<TopologyObject> planned);
+
+    /**
+     * Creates an object, or replaces a policy, with the rights that a client would need. It refuses
+     * to change an existing exchange or queue. Returns when the change is durable.
+     *
+     * @return false if the object existed as given
+     */
+    boolean put(Actor actor, TopologyObject object);
+
+    /**
+     * Deletes an object with its messages and bindings, with the rights that a client would need.
+     * An exchange, a queue and a policy are found by name, and their other components are ignored.
+     *
+     * @return false if there is no such object
+     */
+    boolean delete(Actor actor, TopologyObject object);
+
+    /**
+     * The sender of a request.
+     *
+     * @param principal the sender's principal in the tenant of the objects
+     * @param host the sender's address, for the access rules
+     */
+    record Actor(Principal principal, String host) {}
+
+    /**
+     * The result of {@link #check}.
+     *
+     * @param changes false if the object exists as given
+     * @param refusals the reasons why {@link #put} would fail, by the name of the object's
+     *     component. The key is {@code arguments.NAME} for one argument, and empty for the whole
+     *     object
+     */
+    record Check(boolean changes, Map<String, Refusal> refusals) {
+        public Check {
+            refusals = Collections.unmodifiableMap(new LinkedHashMap<>(refusals));
+        }
+    }
+}

@@ -1,0 +1,381 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.rabbitmq.client.ConnectionFactory;
+
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.admin.Administration;
+import io.mortise.spi.testing.Await;
+import io.mortise.tests.process.KafkaRead;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Clients on two broker nodes of one cluster. Kills and cuts are in {@link ClusterFaultsTest}. */
+@Timeout(300)
+class BrokerNodesTest {
+    private static EmbeddedCluster cluster;
+    private static EmbeddedBroker first;
+    private static EmbeddedBroker second;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        cluster =
+                new EmbeddedCluster(
+                                folder,
+                                "clients: {events: true}\ntopics: {defaults: {partitions: 4}}")
+                        .withKey()
+                        .start();
+        first = cluster.startBrokerNode(10, "");
+        second = cluster.startBrokerNode(11, "");
+    }
+
+    @AfterAll
+    static void stop() {
+        first.close();
+        second.close();
+        cluster.close();
+    }
+
+    private static Device device(EmbeddedBroker node, String id) {
+        return new Device(node.port("mqtt"), id, true);
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    private static double receivedBytes(EmbeddedBroker node) {
+        return node.administration()
+                .metrics()
+                .lines()
+                .filter(it -> it.startsWith("mortise_mirror_received_bytes_total"))
+                .mapToDouble(it -> Double.parseDouble(it.substring(it.lastIndexOf(' '))))
+                .sum();
+    }
+
+    @Test
+    void aPublishersOrderHoldsAcrossNodesPartitionsAndNewTopics() throws Exception {
+        device(first, "absent").subscribe("+/order/#", 1).close();
+        try (var live = device(second, "live").subscribe("+/order/#", 1);
+                var publisher = device(first, "ordered")) {
+            var random = new Random(1);
+            List<String> sent = numbers(5_000);
+            for (int i = 0; i < sent.size(); i++) {
+                var _ =
+                        publisher.publish(
+                                "t"
+                                        + random.nextInt(1 + i / 1_000)
+                                        + "/order/"
+                                        + random.nextInt(20),
+                                1,
+                                sent.get(i));
+            }
+            assertThat(live.receiveUntil(sent.getLast())).isEqualTo(sent);
+            try (var returned = device(second, "absent")) {
+                assertThat(returned.receiveUntil(sent.getLast())).isEqualTo(sent);
+            }
+        }
+    }
+
+    @Test
+    void aTakeoverMovesTheSessionAndPublishesTheWill() throws Exception {
+        try (var watcher = device(first, "takeover-watcher").subscribe("wills/moving", 1)) {
+            Device holder = device(first, "moving").subscribe("moving/#", 2);
+            for (EmbeddedBroker node : List.of(second, cluster.active(), first)) {
+                Device previous = holder;
+                holder = device(node, "moving");
+                assertThat(holder.sessionPresent()).isTrue();
+                Await.until("the end of the previous connection", () -> !previous.isConnected());
+                watcher.receiveUntil("moving");
+                String text = "to " + node.port("mqtt");
+                watcher.publish("moving/a", 2, text).join();
+                holder.receiveUntil(text);
+            }
+            holder.close();
+        }
+    }
+
+    @Test
+    void clientsKeepTheirConnectionsThroughAFailover() throws Exception {
+        try (var watcher = device(first, "failover-watcher").subscribe("wills/kept/#", 1);
+                var publisher = device(first, "kept/publisher");
+                var state = device(first, "kept/state");
+                var exact = device(second, "kept/exact").subscribe("exact/a", 2);
+                var member = device(second, "kept/member").subscribe("$share/g/exact/a", 1);
+                var clean =
+                        new Device(second.port("mqtt"), "kept/clean", false)
+                                .subscribe("$exclusive/exact/a", 1);
+                var background = Executors.newSingleThreadExecutor()) {
+            Future<?> failover =
+                    background.submit(
+                            () -> {
+                                cluster.failOver();
+                                return null;
+                            });
+            int count = 0;
+            while (!failover.isDone()) {
+                var _ = state.retain("state/a", 1, Integer.toString(2 * count));
+                var _ = state.retain("state/a", 0, Integer.toString(2 * count + 1));
+                publisher.publish("exact/a", 2, Integer.toString(count++)).join();
+            }
+            failover.get();
+            String last = Integer.toString(count);
+            publisher.publish("exact/a", 2, last).join();
+
+            assertThat(exact.receiveUntil(last)).isEqualTo(numbers(count + 1));
+            assertThat(clean.receiveUntil(last)).isEqualTo(numbers(count + 1));
+            assertThat(member.receiveUntil(last)).containsAll(numbers(count + 1));
+            state.retain("state/a", 1, Integer.toString(2 * count)).join();
+            assertThat(cluster.read("state"))
+                    .as("no repeated message replaces a later retained one")
+                    .map(it -> Integer.valueOf(it.substring(it.indexOf('=') + 1)))
+                    .isSorted()
+                    .endsWith(2 * count);
+            assertThatThrownBy(() -> watcher.subscribe("$exclusive/exact/a", 1))
+                    .hasMessageContaining("SUBACK");
+            publisher.publish("wills/kept/none", 1, "none").join();
+            assertThat(watcher.receiveUntil("none")).containsExactly("none");
+        }
+    }
+
+    @Test
+    void aGroupKeepsItsMessagesForAMemberThatRejoinsLate() throws Exception {
+        try (var publisher = device(first, "jobs-publisher");
+                var late = new PausableClient(second, "jobs-late", "$share/g/jobs/#")) {
+            try (var early = new Device(first.port("mqtt"), "jobs-early", false)) {
+                early.subscribe("$share/g/jobs/#", 1);
+                late.pause();
+                cluster.failOver();
+                publisher.publish("jobs/a", 1, "rejoined").join();
+                early.receiveUntil("rejoined");
+            }
+            for (String number : numbers(20)) {
+                publisher.publish("jobs/a", 1, number).join();
+            }
+            late.resume();
+
+            Await.until("all jobs", () -> late.received().containsAll(numbers(20)));
+        }
+    }
+
+    @Test
+    void aNodeReceivesABatchOnceAndOnlyIfItIsRead() throws Exception {
+        List<Device> readers =
+                IntStream.range(0, 20)
+                        .mapToObj(i -> device(second, "reader" + i).subscribe("fanout/#", 1))
+                        .toList();
+        double before = receivedBytes(second);
+        String payload = "x".repeat(10_000);
+        try (var publisher = device(first, "fanout")) {
+            for (int i = 0; i < 30; i++) {
+                publisher.publish("unread/a", 1, payload).join();
+                publisher.publish("fanout/a", 1, i + payload).join();
+            }
+        }
+        for (Device reader : readers) {
+            assertThat(reader.receiveUntil(29 + payload)).hasSize(30);
+            reader.close();
+        }
+        assertThat(receivedBytes(second) - before).isBetween(300_000.0, 450_000.0);
+    }
+
+    @Test
+    void operatorsSeeTraceCloseAndBanTheClientsOfBrokerNodes() throws Exception {
+        String trace = call("POST", "/traces", "{\"clientId\": \"pump\"}").path("id").asText();
+        Device pump = new Device(second.port("mqtt"), "pump", false).subscribe("pumps/#", 1);
+        JsonNode row =
+                call("GET", "/clients", "")
+                        .path("clients")
+                        .valueStream()
+                        .filter(it -> it.path("name").asText().equals("pump"))
+                        .findAny()
+                        .orElseThrow();
+        String path = "/clients/" + row.path("id").asText();
+
+        assertThat(row.path("node").asInt()).isEqualTo(second.broker().self().id());
+        assertThat(call("GET", path, "").toString())
+                .contains("pumps/#", "wills/pump", "keep alive");
+        assertThat(call("GET", "/traces/" + trace, "").toString()).contains("SUBSCRIBE");
+        assertThat(cluster.command(10, "cluster status"))
+                .containsPattern(row.path("node").asText() + " +ready");
+        call("DELETE", path, "");
+        Await.until("the kick", () -> !pump.isConnected());
+        Await.until(
+                "the event",
+                () ->
+                        cluster.read("mortise-client-events").stream()
+                                .anyMatch(
+                                        it ->
+                                                it.contains("\"pump\"")
+                                                        && it.contains("disconnected")));
+
+        Device again = device(first, "pump").subscribe("pumps/#", 1);
+        cluster.command(10, "ban add client pump");
+        Await.until("the ban", () -> !again.isConnected());
+    }
+
+    private static JsonNode call(String method, String path, String body) throws IOException {
+        var response =
+                cluster.active()
+                        .administration()
+                        .handle(
+                                new Administration.Request(
+                                        method,
+                                        "/api/v1" + path,
+                                        Map.of(),
+                                        "application/json",
+                                        body.getBytes(UTF_8)))
+                        .toCompletableFuture()
+                        .join();
+        assertThat(response.status()).as(new String(response.body(), UTF_8)).isLessThan(300);
+        return new ObjectMapper().readTree(response.body());
+    }
+
+    @Test
+    void kafkaSpreadsPartitionsAndFollowsNodesThatComeAndGo() throws Exception {
+        String bootstrap = "127.0.0.1:" + first.port("kafka");
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", bootstrap, "metadata.max.age.ms", 100);
+        try (var admin = Admin.create(config);
+                var producer =
+                        new KafkaProducer<>(
+                                config, new StringSerializer(), new StringSerializer());
+                var background = Executors.newSingleThreadExecutor()) {
+            Await.until("both nodes", () -> cluster.active().broker().brokerNodes().size() == 2);
+            admin.createTopics(List.of(new NewTopic("wide", 48, (short) 3))).all().get();
+            Map<Integer, Long> led =
+                    producer.partitionsFor("wide").stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            it -> it.leader().port(), Collectors.counting()));
+            assertThat(led).containsOnlyKeys(first.port("kafka"), second.port("kafka"));
+            assertThat(led.values()).allMatch(it -> it >= 15);
+
+            Future<?> changes =
+                    background.submit(
+                            () -> {
+                                try (var third = cluster.startBrokerNode(12, "")) {
+                                    Await.until(
+                                            "a moved partition",
+                                            () ->
+                                                    producer.partitionsFor("wide").stream()
+                                                            .anyMatch(
+                                                                    it ->
+                                                                            it.leader().port()
+                                                                                    == third.port(
+                                                                                            "kafka")));
+                                }
+                                return null;
+                            });
+            int count = 0;
+            for (; !changes.isDone(); count++) {
+                var _ =
+                        producer.send(
+                                new ProducerRecord<>(
+                                        "wide", count % 48, null, Integer.toString(count)));
+                TimeUnit.MILLISECONDS.sleep(1);
+            }
+            changes.get();
+            producer.flush();
+            assertThat(KafkaRead.all(bootstrap, "wide"))
+                    .hasSize(count)
+                    .allMatch(
+                            it ->
+                                    it.value()
+                                            .equals(
+                                                    Long.toString(
+                                                            it.offset() * 48 + it.partition())));
+        }
+    }
+
+    @Test
+    void aNodeThatStopsReturnsItsSessionsAndItsLease() throws Exception {
+        try (var publisher = device(first, "stop-publisher")) {
+            try (var third =
+                    cluster.startBrokerNode(
+                            13, "clients: {flapping: {enabled: true, maxConnects: 2}}")) {
+                device(third, "evicted").subscribe("evicted/#", 1);
+                for (int i = 0; i < 3; i++) {
+                    device(third, "flapper").close();
+                }
+                Await.until(
+                        "the stored ban",
+                        () -> cluster.command(10, "ban list").contains("flapper"));
+            }
+            publisher.publish("evicted/a", 1, "kept").join();
+            try (var moved = device(second, "evicted")) {
+                assertThat(moved.receiveUntil("kept")).hasSize(1);
+            }
+            Await.until(
+                    "the end of the lease", () -> cluster.status(10).path("brokers").size() == 2);
+        }
+    }
+
+    @Test
+    void otherProtocolsAreRelayed() throws Exception {
+        var factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(first.port("amqp"));
+        try (var connection = factory.newConnection()) {
+            assertThat(
+                            connection
+                                    .createChannel()
+                                    .queueDeclare("relayed", true, false, false, null)
+                                    .getQueue())
+                    .isEqualTo("relayed");
+        }
+    }
+
+    @Test
+    void anUploadOfAPluginIsRefusedWithTheRemedy(@TempDir Path folder) throws IOException {
+        Path jar = Files.write(folder.resolve("large.jar"), new byte[32 << 20]);
+
+        assertThat(cluster.command(10, "plugin install " + jar)).contains("on a member");
+    }
+
+    @Test
+    void aWrongRoleOrDirectoryIsRefused() {
+        assertThatThrownBy(() -> cluster.startBrokerNode(0, ""))
+                .hasMessageContaining("holds the data of a member");
+        assertThatThrownBy(() -> cluster.startBrokerNode(14, "nodeId: 3"))
+                .hasMessageContaining("gets its id from the cluster");
+        assertThatThrownBy(
+                        () -> EmbeddedCluster.builder(cluster.data(14)).config("roles: [journal]"))
+                .hasMessageContaining("cannot run apart");
+        assertThatThrownBy(
+                        () ->
+                                EmbeddedCluster.builder(cluster.data(14))
+                                        .config("roles: [broker]\ncluster: {key: cluster.key}"))
+                .hasMessageContaining("cluster.meta");
+    }
+}

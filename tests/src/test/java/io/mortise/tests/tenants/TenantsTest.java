@@ -1,0 +1,245 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.tests.tenants;
+
+import static io.mortise.tests.tenants.Account.asOwner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.rabbitmq.client.Connection;
+
+import io.mortise.cli.Main;
+import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.config.UsersFile;
+import io.mortise.spi.testing.Await;
+import io.mortise.tests.login.QuickPasswords;
+import io.mortise.tests.rocketmq.WireClient;
+import io.mortise.tests.tenants.Account.Device;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Creating and deleting tenants, the names of their users, and who may enter them. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(180)
+class TenantsTest {
+    private static final String DUPLICATES =
+            """
+            users:
+              - {name: twin, password: twin-secret, role: reader, tenant: east}
+              - {name: twin, password: twin-secret, role: reader}
+              - {name: clash, password: clash-secret, signingSecret: clash-secret, tenant: east}
+              - {name: clash, password: clash-secret, signingSecret: clash-secret, tenant: west}
+            """;
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private Path data;
+    private EmbeddedBroker broker;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        data = folder;
+        broker =
+                EmbeddedBroker.builder(data)
+                        .plugins(
+                                "storage-segment",
+                                "auth-builtin",
+                                "admin-http",
+                                "protocol-mqtt",
+                                "protocol-kafka",
+                                "protocol-amqp",
+                                "protocol-rocketmq")
+                        .config("security: {anonymous: true}\n" + QuickPasswords.CONFIG)
+                        .users(UsersFile.read("users.yaml", DUPLICATES))
+                        .start();
+    }
+
+    @AfterAll
+    void stop() {
+        http.shutdownNow();
+        broker.close();
+    }
+
+    private String command(int exitCode, String line) {
+        var printed = new StringWriter();
+        var out = new PrintWriter(printed, true);
+        assertThat(Main.run(out, out, (line + " --data=" + data).split(" ", -1)))
+                .as("%s", printed)
+                .isEqualTo(exitCode);
+        return printed.toString();
+    }
+
+    private String call(Account account, int status, String method, String path, String body)
+            throws Exception {
+        boolean rabbitMq = path.startsWith("/api/");
+        HttpResponse<String> response =
+                account.http(
+                        http,
+                        broker.port(rabbitMq ? "amqp-management" : "admin"),
+                        method,
+                        rabbitMq ? path : "/api/v1" + path,
+                        body);
+        assertThat(response.statusCode())
+                .as("%s %s: %s", method, path, response.body())
+                .isEqualTo(status);
+        return response.body();
+    }
+
+    @Test
+    void onlyAnEmptyTenantIsDeleted() throws Exception {
+        assertThat(command(0, "tenant create shop")).contains("is created");
+        assertThat(command(0, "tenant create shop")).contains("exists already");
+        assertThat(command(0, "tenant list"))
+                .containsPattern("shop +0 +0")
+                .containsPattern("east +0 +2");
+        Account ann = new Account("ann@shop", "shop").create(broker, "administrator");
+        ann.mqtt(broker, "pump").close();
+        try (Connection connection = ann.amqp(broker)) {
+            connection.createChannel().exchangeDeclare("events", "fanout", true);
+        }
+        command(0, "topic create orders --tenant shop");
+
+        assertThat(command(0, "tenant describe shop"))
+                .containsPattern("isolated +yes")
+                .containsPattern("users +1");
+        assertThat(call(ann, 200, "GET", "/tenants/shop", "")).contains("\"sessions\":1");
+        assertThat(command(1, "tenant delete shop"))
+                .contains("topics: 1", "users: 1", "rules: ", "sessions: 1", "exchanges: 1");
+        Account root = new Account("root1", "default").create(broker, "administrator");
+        assertThat(call(root, 400, "DELETE", "/api/vhosts/shop", ""))
+                .contains("mortise tenant delete");
+
+        call(ann, 200, "DELETE", "/topics/orders", "");
+        call(ann, 200, "DELETE", "/sessions/pump", "");
+        call(ann, 204, "DELETE", "/api/exchanges/shop/events", "");
+        command(0, "user role ann@shop none --tenant shop");
+        command(0, "user delete ann@shop --tenant shop");
+        assertThat(command(0, "tenant delete shop")).contains("is deleted");
+        assertThat(command(1, "tenant describe shop")).contains("there is no tenant 'shop'");
+        assertThat(command(1, "tenant delete shop")).contains("there is no tenant 'shop'");
+    }
+
+    @Test
+    void invalidTenantsAreRefused() {
+        for (String name : List.of("default", "a@b", "x".repeat(65), "plant_01")) {
+            asOwner(broker, 400, "PUT /tenants/" + name, "");
+        }
+        asOwner(broker, 400, "PUT /tenants/valid", "{'settings': {'unknown': 1}}");
+        asOwner(broker, 404, "GET /tenants/valid", "");
+        asOwner(broker, 400, "DELETE /tenants/default", "");
+    }
+
+    @Test
+    void aTenantsAdministratorCreatesOnlyNamesOfTheTenant() throws Exception {
+        command(0, "tenant create lab");
+        Account root = new Account("root2", "default").create(broker, "administrator");
+        var ann = new Account("ann-of-lab", "lab");
+        call(
+                root,
+                200,
+                "PUT",
+                "/users/ann-of-lab?tenant=lab",
+                "{'password': 'ann-of-lab-secret', 'role': 'administrator'}");
+        assertThat(call(root, 409, "PUT", "/users/ann-of-lab", "{'generate': true}"))
+                .contains("unique");
+
+        for (String name : List.of("free", "root2", "bob@other")) {
+            assertThat(call(ann, 400, "PUT", "/users/" + name, "{'generate': true}"))
+                    .contains("must end in '@lab'");
+        }
+        call(ann, 200, "PUT", "/users/bob@lab", "{'password': 'bob@lab-secret'}");
+        try (Admin admin = Admin.create(ann.kafka(broker, "SCRAM-SHA-512"))) {
+            assertThatThrownBy(() -> upsert(admin, "free"))
+                    .hasMessageContaining("must end in '@lab'");
+            upsert(admin, "eve@lab");
+        }
+        assertThat(call(new Account("eve@lab", "lab"), 200, "GET", "/me", ""))
+                .contains("\"tenant\":\"lab\"");
+
+        try (Device device = new Account("bob@lab", "lab").mqtt(broker, "sensor")) {
+            call(ann, 200, "DELETE", "/users/bob@lab", "");
+            Await.until("the end of the deleted user's connection", () -> !device.isConnected());
+        }
+    }
+
+    @Test
+    void aTenantsAdministratorCannotChooseTheCostOfALogin() throws Exception {
+        command(0, "tenant create slow");
+        Account ann = new Account("ann@slow", "slow").create(broker, "administrator");
+        String body = "{'credential': 'pbkdf2-sha512$2000000000$c2FsdA==$aGFzaA=='}";
+
+        assertThat(call(ann, 403, "PUT", "/users/bob@slow", body)).contains("'password'");
+        asOwner(broker, 200, "PUT /users/bob@slow?tenant=slow", body);
+    }
+
+    private static void upsert(Admin admin, String name) throws Exception {
+        var info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4_096);
+        admin.alterUserScramCredentials(
+                        List.of(new UserScramCredentialUpsertion(name, info, name + "-secret")))
+                .all()
+                .get();
+    }
+
+    @Test
+    void aUserOfDefaultNeedsARuleToEnterAnIsolatedTenant() throws Exception {
+        Account root = new Account("root3", "default").create(broker, "administrator");
+        Account bob = new Account("bob", "default").create(broker, "none");
+        command(0, "acl add --user bob --resource all *");
+        call(root, 201, "PUT", "/api/vhosts/office", "");
+        command(0, "acl add --tenant office --user * --resource all *");
+        command(0, "topic create plans --tenant office");
+        call(bob, 200, "GET", "/topics/plans?tenant=office", "");
+        bob.amqp(broker, "office").close();
+
+        assertThat(command(0, "tenant create office")).contains("was in use already");
+        assertThat(call(bob, 403, "GET", "/topics/plans?tenant=office", ""))
+                .contains("read the user '@office'");
+        call(bob, 401, "PUT", "/api/queues/office/q", "{}");
+        assertThatThrownBy(() -> bob.amqp(broker, "office"))
+                .cause()
+                .hasMessageContaining("NOT_ALLOWED");
+
+        command(0, "acl add --user bob --resource user --operation read @office");
+        call(bob, 200, "GET", "/topics/plans?tenant=office", "");
+        bob.amqp(broker, "office").close();
+    }
+
+    @Test
+    void ofUsersWithOneNameOnlyThatOfDefaultLogsIn() throws Exception {
+        assertThat(call(new Account("twin", "east"), 200, "GET", "/me", ""))
+                .contains("\"tenant\":\"default\"");
+
+        // The broker admits unknown names as anonymous, but not these.
+        var clash = new Account("clash", "east");
+        assertThatThrownBy(() -> clash.mqtt(broker, "clash"))
+                .isInstanceOf(Mqtt5ConnAckException.class);
+        try (var wire = new WireClient(broker.port("rocketmq"))) {
+            assertThat(
+                            wire.call(clash.signed(RequestCode.GET_BROKER_CLUSTER_INFO, "", ""))
+                                    .getCode())
+                    .isEqualTo(ResponseCode.NO_PERMISSION);
+        }
+
+        command(0, "user delete clash --tenant west");
+        assertThat(call(clash, 200, "GET", "/me", "")).contains("\"tenant\":\"east\"");
+    }
+}

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Runs real test JVMs and Error Prone on a sample tree whose path contains a blank. */
+@Tag("system")
 final class TestRunTest {
     private final Path root;
     private final SampleTree tree;

@@ -32,6 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** Messages that only AMQP queues read free their disk; all others keep their retention. */
+@Tag("system")
 class AcknowledgedRetentionTest {
     private static final String CONFIG =
             "{logs: {retentionCheckSeconds: 1}, topics: {defaults: {segment.bytes: 1048576}}}";

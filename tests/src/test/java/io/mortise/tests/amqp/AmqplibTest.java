@@ -4,6 +4,7 @@ package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The tests that amqplib, the client for Node.js, brings in its own package, as they are. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("system")
 class AmqplibTest {
     @Test
     void itsOwnTestsPass(@TempDir Path data) throws Exception {

@@ -5,6 +5,7 @@ package io.mortise.tests.amqp;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.tests.cluster.PassiveEntry;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /** pika, kombu and Celery as Debian packages them; what they do is in their scripts. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("system")
 class PythonClientsTest {
     private static final Path SCRIPTS = ForeignProgram.CLIENTS.resolve("python");
 

@@ -16,6 +16,7 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mortise.connector.testing.RabbitServer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Sends the same random operations to Mortise and to RabbitMQ, and compares all results in order.
  */
+@Tag("system")
 class RabbitDifferentialTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 150 : 4;
     private static final int STEPS = 120;

@@ -11,6 +11,7 @@ import io.mortise.connector.testing.TestTools;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** RabbitMQ's own command line of the management API. */
+@Tag("system")
 class RabbitmqadminTest {
     private static final Path SCRIPT = Path.of("/usr/bin/rabbitmqadmin");
 

@@ -24,6 +24,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import java.util.stream.IntStream;
 
 /** Clients on two broker nodes of one cluster. Kills and cuts are in {@link ClusterFaultsTest}. */
 @Timeout(300)
+@Tag("system")
 class BrokerNodesTest {
     private static EmbeddedCluster cluster;
     private static EmbeddedBroker first;

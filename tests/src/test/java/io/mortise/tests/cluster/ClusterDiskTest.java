@@ -51,6 +51,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /** Full, failing and lost disks of single members. */
+@Tag("system")
 class ClusterDiskTest {
     private static final long PLENTY = 1L << 40;
 

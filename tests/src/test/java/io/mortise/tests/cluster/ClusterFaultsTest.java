@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * <p>The system property {@code mortise.rounds} is a number of shuffled rounds, or a
  * comma-separated list of their names. {@code mortise.seed} repeats the random choices of a run.
  */
+@Tag("system")
 class ClusterFaultsTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final int DEEP_ROUNDS = 40;

@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Features whose behaviour differs in a cluster, on one cluster that fails over cleanly. */
+@Tag("system")
 class ClusterFeaturesTest {
     @TempDir private static Path folder;
     private static EmbeddedCluster cluster;

@@ -10,6 +10,7 @@ import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
 import io.mortise.tests.process.SharedAotCache;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 
 /** Follows what {@code mortise cluster local} prints, with kcat. */
+@Tag("system")
 class ClusterLocalTest {
     /** The four nodes need up to 35 s of CPU to start, and share the machine with other tests. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

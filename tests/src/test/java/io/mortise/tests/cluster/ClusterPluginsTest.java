@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Plugins are installed, upgraded and removed on all nodes, through any node. */
+@Tag("system")
 class ClusterPluginsTest {
     private static final Path JARS = Path.of("src", "test", "plugins", "0.6.0");
 

@@ -20,6 +20,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The disks of all three nodes stay bounded, and what was deleted stays deleted after a failover.
  */
+@Tag("system")
 class ClusterRetentionTest {
     private static final String CONFIG =
             """

@@ -13,6 +13,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.process.BrokerProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /** Data directories and settings with which a node must not start. */
+@Tag("system")
 class ClusterStartTest {
     @TempDir private Path folder;
 

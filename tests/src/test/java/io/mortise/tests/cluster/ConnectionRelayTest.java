@@ -23,6 +23,7 @@ import io.mortise.tests.process.KafkaRead;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +44,7 @@ import java.util.stream.IntStream;
 /** Clients that know only a passive node, in a cluster with TLS between its nodes. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class ConnectionRelayTest {
     private Path folder;
     private EmbeddedCluster cluster;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A single node becomes a cluster. */
+@Tag("system")
 class GrowTest {
     private static final Map<String, String> IN_MEMORY =
             Map.of("storage.engine", "memory", "durability", "MEMORY");

@@ -16,6 +16,7 @@ import com.rabbitmq.client.ShutdownSignalException;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Suspends nodes under clients whose own heartbeats would take minutes to notice it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class HungNodeTest {
     private final List<Connection> connections = new ArrayList<>();
     private ClusterProcesses cluster;

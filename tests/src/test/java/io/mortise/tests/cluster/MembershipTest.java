@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 
 /** Members are added and removed while clients work. */
+@Tag("system")
 class MembershipTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;

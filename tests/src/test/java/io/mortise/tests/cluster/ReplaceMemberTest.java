@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Nodes that have lost their disk or their Raft log return without a command. */
+@Tag("system")
 class ReplaceMemberTest {
     @TempDir private Path folder;
 

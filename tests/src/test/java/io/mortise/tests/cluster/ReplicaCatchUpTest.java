@@ -38,6 +38,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** A node returns after the others have purged the entries that it lacks. */
+@Tag("system")
 class ReplicaCatchUpTest {
     private static final String CONFIG =
             """

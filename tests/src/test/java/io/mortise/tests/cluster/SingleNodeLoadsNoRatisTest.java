@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.tests.process.BrokerProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A single node pays nothing for the cluster. */
+@Tag("system")
 class SingleNodeLoadsNoRatisTest {
     @Test
     void aSingleNodeLoadsNoClassOfRatis(@TempDir Path folder) throws Exception {

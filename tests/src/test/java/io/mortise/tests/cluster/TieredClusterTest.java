@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
+@Tag("system")
 class TieredClusterTest {
     private static final int MEGABYTES = Boolean.getBoolean("mortise.deep") ? 1_024 : 40;
 

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The life of tiered topics on a single node. */
+@Tag("system")
 class TieredTopicTest {
     @TempDir private Path folder;
     @TempDir private Path bucket;

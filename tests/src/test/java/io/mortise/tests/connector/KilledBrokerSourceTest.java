@@ -10,6 +10,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import java.util.concurrent.locks.LockSupport;
  * A source counts in a broker that is killed again and again: a Kafka consumer of committed records
  * finds each number once and in order.
  */
+@Tag("system")
 final class KilledBrokerSourceTest {
     private static final int KILLS = Boolean.getBoolean("mortise.deep") ? 20 : 2;
     private static final long NUMBERS = 20_000L * (KILLS + 1);

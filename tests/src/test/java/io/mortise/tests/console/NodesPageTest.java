@@ -9,6 +9,7 @@ import io.mortise.tests.cluster.ClusterProcesses;
 import io.mortise.tests.process.AdminClient;
 import io.mortise.tests.process.BrokerProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import java.util.Map;
 
 /** Tests the console in a cluster: plugins, members, and the roles and alarms as nodes fail. */
 @Timeout(600)
+@Tag("system")
 class NodesPageTest {
     private static final String PASSWORD = "a long password";
 

@@ -11,6 +11,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
 import io.mortise.tests.process.BrokerProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 
 /** Tests the console's editor of SQL queries. */
 @Timeout(300)
+@Tag("system")
 class QueryEditorTest {
     @Test
     void triesAQueryOnStoredMessagesAndCreatesIt(@TempDir Path folder) throws Exception {

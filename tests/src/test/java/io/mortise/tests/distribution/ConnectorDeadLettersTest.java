@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Records that a database refuses are kept in a topic, and tried again when somebody says so. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("system")
 class ConnectorDeadLettersTest {
     private static final String DEAD = "orders-dead";
 

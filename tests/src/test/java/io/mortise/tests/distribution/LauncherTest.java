@@ -5,6 +5,7 @@ package io.mortise.tests.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** bin/mortise around programs that print what they were given: arguments, JVM flags, AOT cache. */
+@Tag("system")
 final class LauncherTest {
     private static final Path SCRIPTS =
             Path.of(System.getProperty("mortise.root"), "distribution/src/main/bin");

@@ -36,6 +36,7 @@ import java.util.zip.ZipOutputStream;
 
 /** Connectors that came with the broker and run where somebody uses them. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
 class OfferedConnectorTest {
     private static final String PLUGIN = "connector-http";
 

@@ -29,6 +29,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import java.util.concurrent.TimeUnit;
  * work: nothing of them stays, and no other connection notices.
  */
 @Timeout(value = 900, unit = TimeUnit.SECONDS)
+@Tag("system")
 class ServedPluginsTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final int CYCLES = DEEP ? 20 : 2;

@@ -16,6 +16,7 @@ import io.mortise.spi.admin.Administration;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
  * coming: the connector waits and goes on, each row is there once.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
 class WaitingConnectorTest {
     private static final String PLUGIN = "connector-jdbc";
     private static final int STEP = 3_000;

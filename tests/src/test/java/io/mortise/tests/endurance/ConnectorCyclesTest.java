@@ -11,6 +11,7 @@ import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.plugin.MqttLoad;
 
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  * failure.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("system")
 class ConnectorCyclesTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final int CYCLES = Integer.getInteger("mortise.cycles", DEEP ? 20 : 1);

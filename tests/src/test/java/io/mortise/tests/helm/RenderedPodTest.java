@@ -14,6 +14,7 @@ import io.mortise.spi.testing.FreePorts;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.process.SharedAotCache;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
  * the volumes, starts the broker with the environment, and probes it.
  */
 @Timeout(300)
+@Tag("system")
 final class RenderedPodTest {
     @TempDir private Path root;
     private final Map<String, Map<String, String>> sources = new HashMap<>();

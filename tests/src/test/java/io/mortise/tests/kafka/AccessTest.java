@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import java.util.concurrent.TimeUnit;
  * Users and rules as a Kafka client meets them: at connect, produce, fetch, in groups and lists.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class AccessTest {
     private static final String USERS =
             """

@@ -34,6 +34,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.tools.AclCommand;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,7 @@ import java.util.Map;
 /** Kafka's ACLs are the broker's rules. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@Tag("system")
 class AclTest {
     private SecuredBroker broker;
     private AdminTool acls;

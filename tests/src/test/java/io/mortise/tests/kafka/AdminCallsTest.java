@@ -14,6 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import java.util.Map;
 
 /** What Kafka's administration client asks of a broker about itself. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class AdminCallsTest {
     private static final int VALUE_BYTES = 100_000;
 

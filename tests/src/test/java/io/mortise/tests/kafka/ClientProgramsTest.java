@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class ClientProgramsTest {
     private static final int COPIED = 100;
     private static final int VERIFIED = 2_000;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.connector.testing.ApacheKafka;
 
 import org.apache.kafka.tools.BrokerApiVersionsCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * Apache Kafka advertise.
  */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
+@Tag("system")
 class ConformancePageTest {
     private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
     private static final String ABSENT = "not advertised";

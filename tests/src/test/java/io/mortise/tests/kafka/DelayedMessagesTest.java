@@ -33,6 +33,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Delayed messages are stored at once and appear when they are due, in every protocol. */
 @Timeout(180)
+@Tag("system")
 final class DelayedMessagesTest {
     private static final String DELAY = "mortise-delay-ms";
     private static final String DUE = "mortise-deliver-at";

@@ -49,6 +49,7 @@ import java.util.stream.IntStream;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class ExactlyOnceKillTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final List<String> WORDS =

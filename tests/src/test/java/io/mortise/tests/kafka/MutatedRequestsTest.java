@@ -29,6 +29,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.RequestHeader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ import java.util.stream.Collectors;
  * producer and a group beside them are served throughout.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("system")
 class MutatedRequestsTest {
     private static final long SEED = Long.getLong("mortise.seed", 20261225);
     private static final int REQUESTS = Boolean.getBoolean("mortise.deep") ? 100_000 : 5_000;

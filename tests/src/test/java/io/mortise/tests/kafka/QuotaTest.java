@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +44,7 @@ import java.util.Optional;
 /** Quotas are so small here that a pause outlasts the test: none is waited for but a short one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@Tag("system")
 class QuotaTest {
     private static final String USER = ClientQuotaEntity.USER;
     private static final String CLIENT = ClientQuotaEntity.CLIENT_ID;

@@ -60,6 +60,7 @@ import javax.security.auth.callback.PasswordCallback;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@Tag("system")
 class SaslTest {
     private static final String SHA_256 = "SCRAM-SHA-256";
     private static final String SHA_512 = "SCRAM-SHA-512";

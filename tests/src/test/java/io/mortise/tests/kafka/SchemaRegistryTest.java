@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class SchemaRegistryTest {
     private static final String SCHEMAS = "_schemas";
     private static final String GROUP = "schema-registry";

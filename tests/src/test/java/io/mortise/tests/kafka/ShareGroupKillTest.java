@@ -24,6 +24,7 @@ import java.util.Map;
 
 /** What a share group has settled outlives kill -9, and its members go on. */
 @Timeout(300)
+@Tag("system")
 class ShareGroupKillTest {
     @TempDir Path home;
 

@@ -20,6 +20,7 @@ import io.mortise.tests.cluster.SingleNode;
 import org.apache.kafka.clients.admin.DescribeTransactionsOptions;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @SingleNode("A member leaves its cluster when its disk fails")
+@Tag("system")
 class TransactionDiskFailureTest {
     private static final String CONFIG =
             """

@@ -9,6 +9,7 @@ import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -16,6 +17,7 @@ import java.util.Map;
 
 /** Runs {@link TransactionsTest} with Kafka clients that reach only a broker node. */
 @ExtendWith(PassiveEntry.OfBrokerNode.class)
+@Tag("system")
 class TransactionsThroughBrokerNodeTest extends TransactionsTest {
     /** The broker node answers the fetch, and the active node the query. Streams compares them. */
     @Test

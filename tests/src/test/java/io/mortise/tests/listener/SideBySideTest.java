@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ import javax.net.ssl.SSLContext;
 
 /** One broker with users and many listeners, some of them behind HAProxy. */
 @Timeout(180)
+@Tag("system")
 class SideBySideTest {
     private static final String CONFIG =
             """

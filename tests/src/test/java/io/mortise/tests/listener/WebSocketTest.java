@@ -23,6 +23,7 @@ import io.mortise.tests.process.ChildProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import java.util.stream.Stream;
 
 /** MQTT over WebSocket at a broker as it is installed: on loopback, and open to every client. */
 @Timeout(180)
+@Tag("system")
 class WebSocketTest {
     private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
     private static final String ACCEPTED = "HTTP/1.1 101 ";

@@ -17,6 +17,7 @@ import io.mortise.spi.security.GroupSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** The verdicts of auth-ldap against a real server. */
+@Tag("system")
 class LdapAuthenticatorTest {
     private static final String TEMPLATE = "uid={user}," + Slapd.PEOPLE;
     private static final String[] BY_TEMPLATE = {"userBase", "-", "userDn", TEMPLATE};

@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.tests.login;
 
+import org.junit.jupiter.api.Tag;
+
 import java.nio.file.Path;
 import java.util.Map;
 
 /** Logins through auth-ldap and slapd, with StartTLS. */
+@Tag("system")
 class LdapLoginsTest extends ExternalLoginsSuite {
     private Slapd slapd;
 

@@ -12,6 +12,7 @@ import io.mortise.tests.listener.Programs;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Imports files in mosquitto's formats, and connects with what they allow. */
+@Tag("system")
 class MosquittoImportTest {
     private static final String ACL =
             """

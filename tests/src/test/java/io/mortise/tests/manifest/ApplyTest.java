@@ -22,6 +22,7 @@ import io.mortise.tests.process.BrokerProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import java.util.Map;
 
 /** {@code export}, {@code diff} and {@code apply}. Each test has its own tenant on one broker. */
 @SuppressWarnings("NullAway.Init")
+@Tag("system")
 final class ApplyTest {
     private static final String NO_CHANGES = "no changes\n";
 

@@ -64,6 +64,7 @@ import java.util.stream.IntStream;
 
 /** Each protocol under the memory budget, with a heap that is full when the test says so. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class MemoryBudgetTest {
     private static final int LARGE = 900_000;
 

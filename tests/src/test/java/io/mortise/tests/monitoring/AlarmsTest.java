@@ -31,6 +31,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Each alarm appears in the health route, the metrics and {@code mortise status}, and ends. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("system")
 final class AlarmsTest {
     private static final long PLENTY = 1L << 30;
     private static final long BELOW_THE_LIMIT_OF_AMQP = 100 << 20;

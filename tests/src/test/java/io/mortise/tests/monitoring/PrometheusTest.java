@@ -21,6 +21,7 @@ import io.mortise.tests.cluster.EmbeddedCluster;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import java.util.stream.Collectors;
  * One broker with traffic of every protocol, its statistics, and a real Prometheus that scrapes it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class PrometheusTest {
     private static final Path ROOT = Path.of(System.getProperty("mortise.root"));
     private static final Path SHIPPED = ROOT.resolve("distribution/src/main/monitoring");

@@ -16,6 +16,7 @@ import io.mortise.tests.process.ChildProcess;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import java.util.TreeSet;
 
 /** {@code $SYS}, as mosquitto's clients see it here and at a real mosquitto. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
 class SysTopicsTest {
     private static final String SYS = "$SYS/broker/";
     private static final String USERS =

@@ -12,6 +12,7 @@ import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.tests.cluster.SingleNode;
 import io.netty.buffer.PooledByteBufAllocator;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /** A subscriber that does not read costs no memory and misses nothing of QoS 1. */
+@Tag("system")
 class BackpressureTest {
     private static final int PAYLOAD_BYTES = 10_000;
     private static final int MESSAGES = Boolean.getBoolean("mortise.deep") ? 20_000 : 4_000;

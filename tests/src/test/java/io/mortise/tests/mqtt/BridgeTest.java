@@ -16,6 +16,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import io.mortise.connector.testing.MosquittoServer;
 import io.mortise.tests.mqtt.Clients.Inbox;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.file.Path;
 
 /** A real mosquitto that bridges to the broker. */
+@Tag("system")
 class BridgeTest {
     @ParameterizedTest
     @ValueSource(strings = {"mqttv31", "mqttv311", "mqttv50"})

@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * quick run uses a heap of 96 MB; the deep run 512 MB, and prints what it measures.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("system")
 final class GrowthTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
 

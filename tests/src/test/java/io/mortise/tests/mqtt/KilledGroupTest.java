@@ -10,6 +10,7 @@ import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.ReasonCode;
 import io.mortise.tests.process.BrokerProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.function.IntPredicate;
  * Several clients share what one filter matches and the broker is killed: what was acknowledged
  * does not come again, all the rest does.
  */
+@Tag("system")
 class KilledGroupTest {
     private static final String GROUP = "$share/g/factory/#";
     private static final int MESSAGES = 1_000;

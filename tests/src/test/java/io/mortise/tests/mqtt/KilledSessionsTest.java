@@ -14,6 +14,7 @@ import io.mortise.protocol.mqtt.codec.Publish;
 import io.mortise.protocol.mqtt.codec.Will;
 import io.mortise.tests.process.BrokerProcess;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A hundred persistent sessions, half of them connected, and a broker killed in the middle of QoS 1
  * and 2: every session is there afterwards, its backlog complete and in order.
  */
+@Tag("system")
 class KilledSessionsTest {
     private static final int SESSIONS = 100;
     private static final int TOPICS = 10;

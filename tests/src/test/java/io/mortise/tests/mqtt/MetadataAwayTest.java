@@ -41,6 +41,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ import java.util.function.Supplier;
  * connections, when the majority is back.
  */
 @SingleNode("It uses metadata.carrier: ratis, which excludes a cluster")
+@Tag("system")
 class MetadataAwayTest {
     private static final String CLUSTER = DataDirectory.newClusterId(new Random(11));
 

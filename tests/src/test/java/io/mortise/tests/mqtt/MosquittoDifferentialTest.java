@@ -21,6 +21,7 @@ import io.mortise.protocol.mqtt.codec.Subscription;
 import io.mortise.protocol.mqtt.codec.Unsubscribe;
 import io.mortise.protocol.mqtt.codec.Will;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +39,7 @@ import java.util.Set;
 /**
  * Sends the same random operations to Mortise and to mosquitto, and compares all results in order.
  */
+@Tag("system")
 class MosquittoDifferentialTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 150 : 4;
     private static final int STEPS = 80;

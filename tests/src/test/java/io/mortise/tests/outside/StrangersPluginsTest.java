@@ -14,6 +14,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.distribution.Shipped;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import java.util.List;
  * -Dmortise.plugins=DIRECTORY} keeps what was built: {@code .ci/fixture} does so for {@link
  * OlderPluginsTest}.
  */
+@Tag("system")
 class StrangersPluginsTest {
     /**
      * The default run omits the authenticator and the storage engine. They use stable packages of

@@ -17,6 +17,7 @@ import java.util.List;
  * The package under the apt and dpkg of a Debian of the test's own. No systemd runs there: the test
  * starts what the unit says.
  */
+@Tag("system")
 final class DebianPackageTest {
     private static final String UNIT = "/usr/lib/systemd/system/mortise.service";
     private static final String CONSUME = "kcat -m 120 -b localhost:9092 -C -t factory -e -q";

@@ -31,6 +31,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /** The archives. */
+@Tag("system")
 final class TarTest {
     private static final String HOME = "mortise-" + Packages.VERSION;
 

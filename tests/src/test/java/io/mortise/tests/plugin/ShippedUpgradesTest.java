@@ -23,6 +23,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Upgrades of the bundles that are shipped, beside MQTT clients that must not notice. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
+@Tag("system")
 class ShippedUpgradesTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
  * {@code mortise backup create | verify | restore} of the packaged broker, as an operator types.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
 class BackupCommandsTest {
     private static final int RECORDS = 25;
 

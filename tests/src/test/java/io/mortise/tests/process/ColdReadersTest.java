@@ -28,6 +28,7 @@ import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import java.util.stream.Stream;
  * Every kind of reader on records that are only in the object store, across an outage of the store.
  */
 @Timeout(900)
+@Tag("system")
 class ColdReadersTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final List<String> VALUES =

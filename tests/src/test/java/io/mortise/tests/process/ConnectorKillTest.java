@@ -11,6 +11,7 @@ import io.mortise.spi.testing.Await;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
  * Acceptance: rows appear in a real PostgreSQL, each once, though the broker is killed and the
  * server is away meanwhile.
  */
+@Tag("system")
 class ConnectorKillTest {
     private static final int ROWS = 20_000;
     private static final long DEADLINE_SECONDS = 180;

@@ -14,6 +14,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import io.mortise.connector.testing.TestTools;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 
 /** The forces of the packaged broker as the kernel sees them, by strace. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
 class GroupCommitTest {
     private static final int CONNECTIONS = 16;
     private static final int IN_FLIGHT = 4; // of each: 64 at once

@@ -11,6 +11,7 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
  * A broker killed while messages are rejected, expire and are too many for their queues, whose dead
  * letters go to {@code letters}. Each message is a number.
  */
+@Tag("system")
 class KilledDeadLettersTest {
     private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 1;
     private static final int CONFIRMED = 2_000;

@@ -10,6 +10,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A broker killed while RabbitMQ's client publishes with confirms. */
+@Tag("system")
 class KilledQueuesTest {
     private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 50 : 2;
 

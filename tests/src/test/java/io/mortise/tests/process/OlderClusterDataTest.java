@@ -39,6 +39,7 @@ import java.util.function.Predicate;
  * is unchanged.
  */
 @Timeout(600)
+@Tag("system")
 class OlderClusterDataTest {
     private static final Path KEPT = Path.of("src", "test", "data", "cluster");
     private static final List<Integer> NODES = List.of(0, 1, 2);

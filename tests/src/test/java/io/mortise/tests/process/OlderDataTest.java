@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * fills with this build, and that of 0.1.0, which made no promise of compatibility.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
 class OlderDataTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final Path KEPT = Path.of("src", "test", "data");

@@ -9,6 +9,7 @@ import io.mortise.connector.testing.TestTools;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.plugin.MqttLoad;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
  * clients stay connected and lose nothing.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
 class PluginCommandsTest {
     private static final String CONSUME =
             "kcat -b localhost:9092 -C -t kept -o beginning -e -f '%s\\n'";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.testing.TestTools;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Shared subscriptions as a user runs them. */
+@Tag("system")
 class SharedFilterTest {
     private static final String GROUP = "$share/g/factory/#";
 

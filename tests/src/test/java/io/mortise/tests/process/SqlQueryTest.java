@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 
 /** Runs connector-sql in the packaged broker: its manual's examples, kills and failovers. */
 @Timeout(600)
+@Tag("system")
 class SqlQueryTest {
     private static final Path PAGE =
             Path.of(System.getProperty("mortise.root"), "docs/connectors/sql.md");

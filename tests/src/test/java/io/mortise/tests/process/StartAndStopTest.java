@@ -13,6 +13,7 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import io.mortise.connector.testing.TestTools;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 
 /** Acceptance: what the packaged broker says and does from its start to Ctrl-C. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("system")
 class StartAndStopTest {
     private static final int IN_FLIGHT = 50;
     private static final int ACKNOWLEDGED_BEFORE_THE_END = 500;

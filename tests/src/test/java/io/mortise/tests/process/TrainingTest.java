@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.testing.TestTools;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** {@code mortise train} of the distribution, and a start with the cache that it makes. */
+@Tag("system")
 final class TrainingTest {
     /** What each protocol loads only when it delivers a message, or serves a group. */
     private static final List<String> LOADED_BY_TRAFFIC =

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.connector.testing.TestTools;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
  * A broker gets its first user and rules, by the command line, while clients without any use it.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("system")
 class UserCommandsTest {
     private static final String READ = "mosquitto_sub -t 'factory/#' -C 1 -W 10";
 

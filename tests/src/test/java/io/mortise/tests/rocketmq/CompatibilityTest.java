@@ -32,6 +32,7 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ import java.util.Set;
 /**
  * Details of RocketMQ's broker that applications, rocketmq-exporter and rocketmq-dashboard rely on.
  */
+@Tag("system")
 class CompatibilityTest {
     private static final List<String> VALUES =
             List.of(

@@ -29,6 +29,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import java.util.concurrent.TimeUnit;
  * delete anything because it lacks state that the other node keeps.
  */
 @Timeout(180)
+@Tag("system")
 final class SeveralNodesTest {
     /** The node that founds the group with its data, and therefore keeps queues and sessions. */
     private static final int OWNER = 0;

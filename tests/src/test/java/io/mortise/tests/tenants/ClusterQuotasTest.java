@@ -21,6 +21,7 @@ import io.mortise.tests.login.QuickPasswords;
 import io.mortise.tests.tenants.Account.Device;
 import io.mortise.tests.tenants.Transport.Client;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Quotas survive a failover, and hold for the active node and a broker node together. */
 @Timeout(420)
+@Tag("system")
 class ClusterQuotasTest {
     private static final int MESSAGES = 20;
 

@@ -39,6 +39,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +60,7 @@ import java.util.concurrent.Semaphore;
 /** The quotas of tenants on one node. {@link QuotaRatesTest} measures how exactly rates hold. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@Tag("system")
 class QuotasTest {
     private static final String PUBLISH = "publish.bytes.per.second";
     private static final String CONSUME = "consume.bytes.per.second";

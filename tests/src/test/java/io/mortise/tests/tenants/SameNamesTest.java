@@ -26,6 +26,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import java.util.concurrent.TimeUnit;
  * the active node of a cluster, and after a failover through a broker node.
  */
 @Timeout(420)
+@Tag("system")
 class SameNamesTest {
     private static final List<Account> ACCOUNTS =
             List.of(new Account("ann@north", "north"), new Account("bob@south", "south"));

@@ -27,6 +27,7 @@ import io.opentelemetry.proto.trace.v1.Status.StatusCode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The shipped bundles, real clients, and a collector of the test's own. */
 @Timeout(300)
+@Tag("system")
 final class TracingTest {
     private static final String PLUGIN = "tracing-otlp";
     private static final String PARENT = "00f067aa0ba902b7";

@@ -12,6 +12,7 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Through the broker, from and to RabbitMQ. */
+@Tag("system")
 class AmqpBrokerTest {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
     private static final String PLUGIN = "connector-amqp";

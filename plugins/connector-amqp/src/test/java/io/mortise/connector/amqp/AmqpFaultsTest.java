@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The ways in which RabbitMQ declines a message or ends a consumer. */
+@Tag("system")
 class AmqpFaultsTest {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
 

@@ -6,6 +6,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
+@Tag("system")
 class AmqpSinkKitTest extends SinkConnectorTck {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");

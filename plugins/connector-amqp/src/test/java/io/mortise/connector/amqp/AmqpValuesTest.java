@@ -16,6 +16,7 @@ import io.mortise.spi.record.Header;
 import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SourceHarness;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Unusual values through a real RabbitMQ. */
+@Tag("system")
 class AmqpValuesTest {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
 

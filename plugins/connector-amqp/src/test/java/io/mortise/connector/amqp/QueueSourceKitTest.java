@@ -8,11 +8,13 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.List;
 import java.util.Map;
 
+@Tag("system")
 class QueueSourceKitTest extends SourceConnectorTck {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
 

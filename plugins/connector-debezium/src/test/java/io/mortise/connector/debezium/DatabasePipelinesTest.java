@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Pipelines into and out of databases that must not lose or overwrite rows unnoticed. */
+@Tag("system")
 class DatabasePipelinesTest {
     @RegisterExtension
     static final SharedServer<Pipelines> SHARED =

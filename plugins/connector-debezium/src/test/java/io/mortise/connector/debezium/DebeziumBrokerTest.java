@@ -11,6 +11,7 @@ import io.mortise.connector.testing.MySqlServer;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Properties;
 
 /** From a real database through the broker to a Kafka consumer. */
+@Tag("system")
 class DebeziumBrokerTest {
     private static final String PLUGIN = "connector-debezium";
 

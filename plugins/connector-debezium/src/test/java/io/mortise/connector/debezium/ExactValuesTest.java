@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import java.util.List;
 
 /** The first copy and the log give a value as the database holds it. */
+@Tag("system")
 class ExactValuesTest {
     @RegisterExtension
     static final SharedServer<Pipelines> SHARED =

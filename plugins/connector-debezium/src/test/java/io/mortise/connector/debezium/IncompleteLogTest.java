@@ -29,6 +29,7 @@ import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
 
 /** Changes that Debezium cannot take from a database's log are reported, and harm no other row. */
+@Tag("system")
 class IncompleteLogTest {
     @RegisterExtension
     static final SharedServer<Pipelines> SHARED =

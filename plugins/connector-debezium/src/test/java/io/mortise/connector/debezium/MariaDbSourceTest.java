@@ -6,8 +6,10 @@ import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.testing.MySqlServer;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.mariadb.jdbc.Driver;
 
+@Tag("system")
 class MariaDbSourceTest extends BinlogSourceKit {
     @BeforeAll
     static void startServer() throws Exception {

@@ -11,11 +11,13 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+@Tag("system")
 class MongoDbSourceTest extends SourceConnectorTck {
     private static MongoReplicaSet server;
 

@@ -8,7 +8,9 @@ import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.testing.MySqlServer;
 
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("system")
 class MySqlSourceTest extends BinlogSourceKit {
     @BeforeAll
     static void startServer() throws Exception {

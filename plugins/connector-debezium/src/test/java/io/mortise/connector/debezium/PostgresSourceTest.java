@@ -21,6 +21,7 @@ import io.mortise.spi.testing.connector.SourceRun;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /** A PostgreSQL that writes a logical log. */
+@Tag("system")
 class PostgresSourceTest extends SourceConnectorTck {
     private static final Pattern PORT = Pattern.compile(":(\\d+)/");
     private static final AtomicInteger SLOTS = new AtomicInteger();

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  * Carries every type from each source into each sink, as snapshot, insert, partial update and
  * delete, and compares the copies with the original.
  */
+@Tag("system")
 class TypeMatrixTest {
     private static final List<Store> SINKS =
             Stream.of(Store.values())

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 
 /** DDL that changes rows, and text that cannot be decoded, raise an alarm until it is cleared. */
+@Tag("system")
 class UnloggedChangesTest {
     @RegisterExtension
     static final SharedServer<Pipelines> SHARED =

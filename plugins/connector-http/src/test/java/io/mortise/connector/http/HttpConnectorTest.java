@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Webhooks out of a broker and into one. */
+@Tag("system")
 class HttpConnectorTest {
     private static final String PLUGIN = "connector-http";
 

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** TLS with the documented URLs, and the lengths that the drivers accept. */
+@Tag("system")
 class ConnectionTest {
     private static void connect(String url, String user) throws Exception {
         var sink = new JdbcSinkConnector(new Drivers(Path.of("none")));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.connector.jdbc.TestDatabase.Kind;
 import io.mortise.connector.testing.ConnectorBroker;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Into tables and out of them, through a broker. */
+@Tag("system")
 class EndToEndTest {
     private static final int MESSAGES = 300;
 

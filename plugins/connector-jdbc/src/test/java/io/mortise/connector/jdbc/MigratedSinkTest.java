@@ -9,6 +9,7 @@ import io.mortise.connector.jdbc.TestDatabase.Kind;
 import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.kernel.broker.EmbeddedBroker;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /** A sink in the data of 0.5.0 keeps accepting keys that contradict a field. */
+@Tag("system")
 class MigratedSinkTest {
     private static final String PLUGIN = "connector-jdbc";
 

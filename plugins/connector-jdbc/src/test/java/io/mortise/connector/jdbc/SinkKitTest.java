@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** What every sink does, on each kind of database. */
+@Tag("system")
 class SinkKitTest {
     /** The kit on one of them. */
     abstract static class Kit extends SinkConnectorTck {

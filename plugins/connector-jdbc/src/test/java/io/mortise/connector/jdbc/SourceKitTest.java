@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** What every source does, on each kind of database. */
+@Tag("system")
 class SourceKitTest {
     /** The kit on one of them. */
     abstract static class Kit extends SourceConnectorTck {

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What rows become records, and in which order. */
+@Tag("system")
 class SourceTest {
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static final Drivers DRIVERS = new Drivers(Path.of("none"));

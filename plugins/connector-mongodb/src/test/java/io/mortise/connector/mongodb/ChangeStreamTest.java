@@ -10,11 +10,13 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import java.util.List;
 import java.util.Map;
 
 /** The source with what changes from its start on. */
+@Tag("system")
 class ChangeStreamTest extends SourceConnectorTck {
     private static MongoServer server;
 

@@ -13,6 +13,7 @@ import io.mortise.spi.testing.FreePorts;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 
 /** From a client to MongoDB and back, through a broker. */
+@Tag("system")
 class MongoBrokerTest {
     private static final int ROUND = 20;
 

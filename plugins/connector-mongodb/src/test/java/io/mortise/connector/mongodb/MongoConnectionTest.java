@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /** TLS, and the lengths that the driver accepts. */
+@Tag("system")
 class MongoConnectionTest {
     private static Map<String, String> settings(String address, boolean tls) {
         return Map.of(

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** What the settings of the sink do to the documents of a replica set. */
+@Tag("system")
 class MongoSinkTest {
     private static MongoServer server;
     private static int made;

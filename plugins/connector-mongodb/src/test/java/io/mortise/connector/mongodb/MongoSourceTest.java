@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** What the settings of the source make of documents and events. */
+@Tag("system")
 class MongoSourceTest {
     private static MongoServer server;
     private static int made;

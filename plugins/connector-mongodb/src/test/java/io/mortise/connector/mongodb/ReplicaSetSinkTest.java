@@ -12,6 +12,7 @@ import org.bson.BsonValue;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The sink by transactions. */
+@Tag("system")
 class ReplicaSetSinkTest extends SinkConnectorTck {
     private static MongoServer server;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.connector.testing.ConnectorBroker;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A bridge in both directions between the broker and mosquitto. */
+@Tag("system")
 class MqttBrokerTest {
     private static final String PLUGIN = "connector-mqtt";
 

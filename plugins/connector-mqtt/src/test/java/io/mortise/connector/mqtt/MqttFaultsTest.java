@@ -21,6 +21,7 @@ import io.mortise.spi.testing.connector.SourceHarness;
 
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 import org.eclipse.paho.mqttv5.common.packet.UserProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 
 /** What one side of a bridge declines is not lost on the other. */
+@Tag("system")
 class MqttFaultsTest {
     @TempDir private Path folder;
 

@@ -15,6 +15,7 @@ import io.mortise.spi.testing.connector.SinkConnectorTck;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import java.util.Collection;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+@Tag("system")
 class MqttSinkTest extends SinkConnectorTck {
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
     private static final Queue<Long> ARRIVED = new ConcurrentLinkedQueue<>();

@@ -7,11 +7,13 @@ import io.mortise.spi.testing.connector.SourceConnectorTck;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
+@Tag("system")
 class MqttSourceTest extends SourceConnectorTck {
     private static Mosquitto server;
 

@@ -11,12 +11,14 @@ import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.SourceHarness;
 
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
 
 /** Unusual values and TLS with a real mosquitto. */
+@Tag("system")
 class MqttValuesTest {
     @AutoClose private final Mosquitto server = new Mosquitto();
 

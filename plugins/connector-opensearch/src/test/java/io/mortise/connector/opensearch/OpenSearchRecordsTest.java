@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** What records become in OpenSearch. */
+@Tag("system")
 class OpenSearchRecordsTest {
     private static int made;
 

@@ -10,6 +10,7 @@ import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 import io.mortise.spi.testing.connector.ValueSample;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The sink as every sink. */
+@Tag("system")
 class OpenSearchSinkTest extends SinkConnectorTck {
 
     @RegisterExtension

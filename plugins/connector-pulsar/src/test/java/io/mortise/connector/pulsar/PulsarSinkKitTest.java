@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** The kit's rules, exactly once, into topics of two partitions. */
+@Tag("system")
 class PulsarSinkKitTest extends SinkConnectorTck {
     private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
 

@@ -17,6 +17,7 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The kit's rules, with messages that lie in batches. */
+@Tag("system")
 class PulsarSourceKitTest extends SourceConnectorTck {
     @RegisterExtension
     static final SharedServer<PulsarServer> PULSAR =

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Unusual values, non-persistent topics and TLS with a real Pulsar. */
+@Tag("system")
 class PulsarValuesTest {
     @RegisterExtension
     static final SharedServer<PulsarServer> PULSAR =

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.connector.testing.ConnectorBroker;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** From a client to Redis and back, through a broker. */
+@Tag("system")
 class RedisBrokerTest {
     private static final int ROUND = 20;
 

@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 
 /** What records become in Redis, and what comes back. */
+@Tag("system")
 class RedisRecordsTest {
     private static int made;
     private static RedisServer server;

@@ -9,6 +9,7 @@ import io.mortise.spi.testing.connector.ValueSample;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import redis.clients.jedis.Protocol.Command;
 
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The sink with a stream for each number, in which a repeat would be seen. */
+@Tag("system")
 class RedisSinkTest extends SinkConnectorTck {
     private static RedisServer server;
 

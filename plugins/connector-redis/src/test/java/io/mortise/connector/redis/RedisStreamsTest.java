@@ -12,6 +12,7 @@ import io.mortise.spi.testing.connector.SourceRun;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import redis.clients.jedis.Protocol.Command;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Streams by plain positions. */
+@Tag("system")
 class RedisStreamsTest extends SourceConnectorTck {
     private static RedisServer server;
 

@@ -17,6 +17,7 @@ import io.mortise.spi.testing.connector.ProcessorHarness;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Random;
 
 /** The processor {@code offload}, against MinIO. */
+@Tag("system")
 class OffloadTest extends ProcessorConnectorTck {
     private static final String HASH_OF_ABC =
             "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Messages of MQTT and Kafka as objects of MinIO. */
+@Tag("system")
 class S3PipelineTest {
     private static MinioServer minio;
 

@@ -10,6 +10,7 @@ import io.mortise.spi.testing.connector.ValueSample;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The kit's rules, against MinIO. */
+@Tag("system")
 class S3SinkKitTest extends SinkConnectorTck {
     private static final Pattern NUMBER = Pattern.compile("\"id\":(\\d+)");
     private static MinioServer minio;

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Runs the kit against Hadoop's mini cluster. */
+@Tag("system")
 class HdfsStoreTest extends ObjectStoreTck {
     @TempDir private static Path folder;
     private static MiniDFSCluster cluster;

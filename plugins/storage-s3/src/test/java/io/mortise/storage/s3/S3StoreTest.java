@@ -17,6 +17,7 @@ import io.mortise.spi.testing.tck.ObjectStoreTck;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs the kit against MinIO, and the cases that S3's documentation describes through a proxy. */
+@Tag("system")
 class S3StoreTest extends ObjectStoreTck {
     @TempDir private static Path data;
     private static int port;

@@ -14,6 +14,7 @@ import io.mortise.spi.testing.SimulatedFileLayer.Trouble;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.io.IOException;
  * Random work beside a model where packs, extents, truncation, replacement and deletion mix, over
  * power losses and disk failures; a failure names its seed.
  */
+@Tag("system")
 class SegmentPackModelTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 4000 : 40;
     private static final int STEPS = 400;

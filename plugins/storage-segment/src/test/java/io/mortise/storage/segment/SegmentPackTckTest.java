@@ -5,10 +5,13 @@ package io.mortise.storage.segment;
 import io.mortise.spi.storage.StorageEngineProvider;
 import io.mortise.spi.testing.tck.LogStorageTck;
 
+import org.junit.jupiter.api.Tag;
+
 import java.util.HashMap;
 import java.util.Map;
 
 /** The segment engine is an engine where most of what is old lies in packs. */
+@Tag("system")
 class SegmentPackTckTest extends LogStorageTck {
     @Override
     protected StorageEngineProvider provider() {

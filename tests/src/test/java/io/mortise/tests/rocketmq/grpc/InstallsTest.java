@@ -28,6 +28,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import java.util.concurrent.TimeUnit;
  */
 @Timeout(value = 900, unit = TimeUnit.SECONDS)
 @SingleNode("A cluster refuses to install plugins")
+@Tag("system")
 class InstallsTest {
     private static final String PLUGIN = "protocol-rocketmq";
     private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 2;

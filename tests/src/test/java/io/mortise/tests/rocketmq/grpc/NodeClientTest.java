@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.tests.amqp.ForeignProgram;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The makers' client for Node.js. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
+@Tag("system")
 class NodeClientTest {
     @Test
     void sendsAndReceivesEveryTypeOfMessage(@TempDir Path data) throws Exception {

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Holds elections among three real Ratis servers, some of which have lost entries. */
+@Tag("system")
 final class ElectionSafetyTest {
     private static final int ELECTION_TIMEOUT_MILLIS = 300;
 

@@ -28,6 +28,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import java.util.concurrent.TimeoutException;
  * connection reset.
  */
 @Timeout(120)
+@Tag("system")
 final class FollowerRepliesTest {
     private static final int NO_ELECTIONS_MILLIS = 600_000;
 

@@ -19,6 +19,7 @@ import io.mortise.spi.testing.FreePorts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Runs the contract's suite against three Ratis servers on loopback. */
+@Tag("system")
 final class RatisGroupLogTest {
     private static final int ELECTION_TIMEOUT_MILLIS = 300;
     private static final long MAX_LOG_BYTES = GroupLogSuite.MAX_LOG_BYTES;

@@ -16,6 +16,7 @@ import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Grows a group of real Ratis servers from one founder. */
+@Tag("system")
 final class VoterChangesTest {
     private static final Position FOUNDING = new Position(7, 0);
 

@@ -19,6 +19,7 @@ import io.mortise.kernel.runtime.VirtualThreadScheduler;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
+@Tag("system")
 final class MetadataCarriersTest {
     private static final String CLUSTER = DataDirectory.newClusterId(new Random(7));
 

@@ -57,6 +57,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Three nodes in one JVM. */
+@Tag("system")
 final class RatisGroupTest {
     private static final String CLUSTER = DataDirectory.newClusterId(new Random(7));
 

@@ -8,6 +8,7 @@ import io.mortise.kernel.metadata.MetadataLogSuite;
 import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.spi.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 
 /** The suite of every carrier over a group of one. */
+@Tag("system")
 final class RatisMetadataLogTest extends MetadataLogSuite {
     private static final String CLUSTER = DataDirectory.newClusterId(new Random(5));
 

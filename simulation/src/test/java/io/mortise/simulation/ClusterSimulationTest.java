@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
  * {@code -Dcluster.seed=N} repeats one run and prints its full trace. Runs with a negative seed
  * have an object store.
  */
+@Tag("no-rerun")
 final class ClusterSimulationTest {
     private static final int CI_SEEDS = 36;
 

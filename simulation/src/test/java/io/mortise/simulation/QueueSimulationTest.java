@@ -5,6 +5,7 @@ package io.mortise.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.stream.LongStream;
@@ -13,6 +14,7 @@ import java.util.stream.LongStream;
  * Simulates a queue with the seeds 0, 1, 2, ...: 100 runs, or 20 000 with {@code
  * -Dmortise.deep=true}. {@code -Dqueue.seed=N} runs only that seed and prints its full trace.
  */
+@Tag("no-rerun")
 final class QueueSimulationTest {
     /** Each broke a promise once. */
     private static final long[] FOUND = {5389};

@@ -5,6 +5,7 @@ package io.mortise.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -15,6 +16,7 @@ import java.util.stream.LongStream;
  * -Dmortise.deep=true}. {@code -Dmortise.seed=N} repeats one run and prints its full trace. Runs
  * with a negative seed have an object store.
  */
+@Tag("no-rerun")
 final class SimulationTest {
     private static int seeds() {
         return Boolean.getBoolean("mortise.deep") ? 100_000 : 200;

@@ -12,6 +12,7 @@ import io.mortise.spi.storage.KeyValueSpaces;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Contract tests that every {@link KeyValueSpaces} implementation must pass. Extend this class and
  * implement the methods that open and close the engine.
  */
+@Tag("no-rerun")
 public abstract class KeyValueSpaceSuite {
     private KeyValueSpaces spaces;
     private KeyValueSpace space;

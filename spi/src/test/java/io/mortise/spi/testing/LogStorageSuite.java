@@ -18,6 +18,7 @@ import io.mortise.spi.storage.StorageEngine;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
@@ -33,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Contract tests that every storage engine must pass, regardless of its storage medium. */
+@Tag("no-rerun")
 public abstract class LogStorageSuite {
     protected static final int EPOCH = 3;
 

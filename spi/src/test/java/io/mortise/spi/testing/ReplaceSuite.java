@@ -18,6 +18,7 @@ import io.mortise.spi.storage.StorageEngine;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -32,6 +33,7 @@ import java.util.UUID;
  * Contract tests for replacing batches and for reading a log that has offset gaps. Every storage
  * engine must pass them.
  */
+@Tag("no-rerun")
 public abstract class ReplaceSuite {
     private static final int EPOCH = 3;
     private static final int RECORDS = 5;

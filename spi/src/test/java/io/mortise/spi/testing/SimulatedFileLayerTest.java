@@ -10,6 +10,7 @@ import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.testing.SimulatedFileLayer.Trouble;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.Set;
  * Tests that the simulated disk is a correct file layer when no fault is enabled, and that each
  * fault has exactly its documented effect and is reproducible.
  */
+@Tag("no-rerun")
 class SimulatedFileLayerTest extends FileLayerSuite {
     private final SimulatedFileLayer files = new SimulatedFileLayer(1);
 

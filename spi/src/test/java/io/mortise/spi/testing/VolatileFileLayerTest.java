@@ -11,6 +11,7 @@ import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Tests that the volatile layer is a correct file layer and loses unforced data in a crash. */
+@Tag("no-rerun")
 class VolatileFileLayerTest extends FileLayerSuite {
     private final VolatileFileLayer files = new VolatileFileLayer();
 

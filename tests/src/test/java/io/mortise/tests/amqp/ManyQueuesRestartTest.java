@@ -31,6 +31,7 @@ import java.util.Base64;
 
 /** A broker whose small heap is nearly full of queues starts again with all their messages. */
 @Tag("deep")
+@Tag("no-rerun")
 class ManyQueuesRestartTest {
     private static final int QUEUES = 22_000;
 

@@ -10,6 +10,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** What was declared as durable, and confirmed, is there after a restart; the rest is not. */
+@Tag("no-rerun")
 class RestartTest {
     @Test
     void durableThingsAreThereAndAcknowledgedMessagesAreNot(@TempDir Path data) throws Exception {

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 /** Thousands of devices on two broker nodes. It prints their CPU and memory use. */
 @Tag("deep")
 @Timeout(1_200)
+@Tag("no-rerun")
 class BrokerNodeFleetTest {
     private static final int MESSAGES_PER_SECOND = 5;
     private static final int SECONDS = 20;

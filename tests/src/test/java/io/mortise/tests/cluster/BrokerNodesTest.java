@@ -44,6 +44,7 @@ import java.util.stream.IntStream;
 /** Clients on two broker nodes of one cluster. Kills and cuts are in {@link ClusterFaultsTest}. */
 @Timeout(300)
 @Tag("system")
+@Tag("no-rerun")
 class BrokerNodesTest {
     private static EmbeddedCluster cluster;
     private static EmbeddedBroker first;

@@ -52,6 +52,7 @@ import java.util.stream.Stream;
 
 /** Full, failing and lost disks of single members. */
 @Tag("system")
+@Tag("no-rerun")
 class ClusterDiskTest {
     private static final long PLENTY = 1L << 40;
 

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
  * Prints the time from each kill to the next acknowledgement.
  */
 @Tag("deep")
+@Tag("no-rerun")
 class ClusterFailoverTest {
     private static final int KILLS = 5;
     private static final String TOPIC = "failover";

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * comma-separated list of their names. {@code mortise.seed} repeats the random choices of a run.
  */
 @Tag("system")
+@Tag("no-rerun")
 class ClusterFaultsTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final int DEEP_ROUNDS = 40;

@@ -49,6 +49,7 @@ import java.util.stream.IntStream;
 
 /** Features whose behaviour differs in a cluster, on one cluster that fails over cleanly. */
 @Tag("system")
+@Tag("no-rerun")
 class ClusterFeaturesTest {
     @TempDir private static Path folder;
     private static EmbeddedCluster cluster;

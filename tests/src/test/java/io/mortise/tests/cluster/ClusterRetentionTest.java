@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
  * The disks of all three nodes stay bounded, and what was deleted stays deleted after a failover.
  */
 @Tag("system")
+@Tag("no-rerun")
 class ClusterRetentionTest {
     private static final String CONFIG =
             """

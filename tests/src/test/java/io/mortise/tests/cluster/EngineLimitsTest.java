@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 
 /** A batch that an engine refuses must affect only the clients of its topics. */
 @Tag("system")
+@Tag("no-rerun")
 class EngineLimitsTest {
     private static final int MEGABYTE = 1 << 20;
     private static final Map<String, String> IN_MEMORY =

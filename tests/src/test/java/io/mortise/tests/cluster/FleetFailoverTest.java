@@ -19,6 +19,7 @@ import java.nio.file.Path;
 /** Bans and client events continue on the next active node. */
 @Timeout(300)
 @Tag("system")
+@Tag("no-rerun")
 class FleetFailoverTest {
     @Test
     void aBanAndTheEventsSurviveAFailover(@TempDir Path folder) throws Exception {

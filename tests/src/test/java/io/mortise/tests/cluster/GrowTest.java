@@ -21,6 +21,7 @@ import java.util.Map;
 
 /** A single node becomes a cluster. */
 @Tag("system")
+@Tag("no-rerun")
 class GrowTest {
     private static final Map<String, String> IN_MEMORY =
             Map.of("storage.engine", "memory", "durability", "MEMORY");

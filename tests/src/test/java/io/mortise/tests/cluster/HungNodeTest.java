@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 /** Suspends nodes under clients whose own heartbeats would take minutes to notice it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("system")
+@Tag("no-rerun")
 class HungNodeTest {
     private final List<Connection> connections = new ArrayList<>();
     private ClusterProcesses cluster;

@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
 
 /** Members are added and removed while clients work. */
 @Tag("system")
+@Tag("no-rerun")
 class MembershipTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;

@@ -14,6 +14,7 @@ import io.mortise.kernel.runtime.SystemClock;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.testing.Await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Messages keep their order across partitions although the next active node's clock is behind. */
+@Tag("no-rerun")
 class OrderAcrossFailoverTest {
     private final List<AtomicLong> offsetsMillis =
             EmbeddedCluster.NODES.stream().map(_ -> new AtomicLong()).toList();

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 /** Processors emit each record once and in order, across kills and failovers. */
 @Tag("deep")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("no-rerun")
 class ProcessorFaultsTest {
     private static final int KEYS = 10;
 

@@ -20,6 +20,7 @@ import java.util.Map;
 
 /** A member becomes a single node after its cluster has lost its majority. */
 @Tag("deep")
+@Tag("no-rerun")
 class RecoverTest {
     @TempDir private Path folder;
 

@@ -19,6 +19,7 @@ import java.util.Map;
 
 /** Nodes that have lost their disk or their Raft log return without a command. */
 @Tag("system")
+@Tag("no-rerun")
 class ReplaceMemberTest {
     @TempDir private Path folder;
 

@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 
 /** A node returns after the others have purged the entries that it lacks. */
 @Tag("system")
+@Tag("no-rerun")
 class ReplicaCatchUpTest {
     private static final String CONFIG =
             """

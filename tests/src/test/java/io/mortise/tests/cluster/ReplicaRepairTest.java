@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 
 /** A member whose replica is incomplete or wrong must return by itself, with all records. */
 @Tag("system")
+@Tag("no-rerun")
 class ReplicaRepairTest {
     private static final String UNREADABLE = "in the bad sector";
     private static final int NO_NODE = -1;

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
  * mortise.previous} names its unpacked distribution.
  */
 @Tag("deep")
+@Tag("no-rerun")
 class RollingUpgradeTest {
     private static final String PREVIOUS_COMMIT = "6995f8d4";
 

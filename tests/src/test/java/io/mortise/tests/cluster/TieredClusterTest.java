@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 @Tag("system")
+@Tag("no-rerun")
 class TieredClusterTest {
     private static final int MEGABYTES = Boolean.getBoolean("mortise.deep") ? 1_024 : 40;
 

@@ -43,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The life of tiered topics on a single node. */
 @Tag("system")
+@Tag("no-rerun")
 class TieredTopicTest {
     @TempDir private Path folder;
     @TempDir private Path bucket;

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 
 /** A failover must not change who may log in. */
 @Tag("system")
+@Tag("no-rerun")
 class UsersAtFailoverTest {
     @TempDir private Path folder;
 

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
  * finds each number once and in order.
  */
 @Tag("system")
+@Tag("no-rerun")
 final class KilledBrokerSourceTest {
     private static final int KILLS = Boolean.getBoolean("mortise.deep") ? 20 : 2;
     private static final long NUMBERS = 20_000L * (KILLS + 1);

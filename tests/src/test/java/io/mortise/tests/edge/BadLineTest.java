@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 /** Backlogs cross a bad line between an edge and a cluster, with connector-kafka's defaults. */
 @Tag("deep")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("no-rerun")
 class BadLineTest {
     private static final int BYTES_PER_SECOND = 32_000;
     private static final String CLOUD_NAME = "cloud.test";

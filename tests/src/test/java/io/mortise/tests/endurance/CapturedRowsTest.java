@@ -50,6 +50,7 @@ import java.util.function.Function;
  */
 @Tag("deep")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("no-rerun")
 class CapturedRowsTest {
     private static final String MATRIX =
             "plugins/connector-debezium/src/test/resources/matrix/postgresql.txt";

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("system")
+@Tag("no-rerun")
 class ConnectorCyclesTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final int CYCLES = Integer.getInteger("mortise.cycles", DEEP ? 20 : 1);

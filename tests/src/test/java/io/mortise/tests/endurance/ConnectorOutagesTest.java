@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
  */
 @Tag("deep")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Tag("no-rerun")
 class ConnectorOutagesTest {
     private static final Duration OUTAGE =
             Duration.ofSeconds(Long.getLong("mortise.outage.seconds", 600));

@@ -50,6 +50,7 @@ import java.util.stream.IntStream;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("system")
+@Tag("no-rerun")
 class ExactlyOnceKillTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final List<String> WORDS =

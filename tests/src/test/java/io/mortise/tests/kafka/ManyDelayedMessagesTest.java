@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * topics, and all become due at the same moment. Prints what it measures.
  */
 @Tag("deep")
+@Tag("no-rerun")
 class ManyDelayedMessagesTest {
     private static final int MESSAGES = 10_000_000;
 

@@ -25,6 +25,7 @@ import java.util.Map;
 /** What a share group has settled outlives kill -9, and its members go on. */
 @Timeout(300)
 @Tag("system")
+@Tag("no-rerun")
 class ShareGroupKillTest {
     @TempDir Path home;
 

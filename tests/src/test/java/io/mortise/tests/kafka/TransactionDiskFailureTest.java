@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @SingleNode("A member leaves its cluster when its disk fails")
 @Tag("system")
+@Tag("no-rerun")
 class TransactionDiskFailureTest {
     private static final String CONFIG =
             """

@@ -34,6 +34,7 @@ import org.apache.kafka.coordinator.transaction.TransactionLog;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.coordinator.transaction.TxnTransitMetadata;
 import org.apache.kafka.server.common.TransactionVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ import java.util.stream.IntStream;
  * get the records that a crash at that point leaves, and the plugin or the broker starts again.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("no-rerun")
 class TransactionRecoveryTest {
     private static final String CONFIG =
             """

@@ -28,6 +28,7 @@ import java.util.Map;
 
 /** Large manifests against broker processes, through {@code --url}. */
 @Tag("deep")
+@Tag("no-rerun")
 final class LargeApplyTest {
     @TempDir private Path folder;
 

@@ -49,6 +49,7 @@ import java.util.function.BiFunction;
 /** The packaged broker with a small heap, under far more than clients usually ask of it. */
 @Tag("deep")
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
+@Tag("no-rerun")
 final class SmallHeapTest {
     private static final int CLIENTS = 16;
 

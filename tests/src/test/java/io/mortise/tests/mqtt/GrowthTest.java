@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("system")
+@Tag("no-rerun")
 final class GrowthTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
 

@@ -29,6 +29,7 @@ import java.util.function.IntPredicate;
  * does not come again, all the rest does.
  */
 @Tag("system")
+@Tag("no-rerun")
 class KilledGroupTest {
     private static final String GROUP = "$share/g/factory/#";
     private static final int MESSAGES = 1_000;

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * and 2: every session is there afterwards, its backlog complete and in order.
  */
 @Tag("system")
+@Tag("no-rerun")
 class KilledSessionsTest {
     private static final int SESSIONS = 100;
     private static final int TOPICS = 10;

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 
 /** A broker starts again with as many wildcard shared subscriptions as it accepts. */
 @Tag("deep")
+@Tag("no-rerun")
 class ManyGroupsRestartTest {
     private static final int TOPICS = 300;
     private static final int MAX_GROUPS = 5_000;

@@ -16,6 +16,7 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 
 import io.mortise.tests.mqtt.Clients.Inbox;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What was promised before a restart holds after it. */
+@Tag("no-rerun")
 class RestartTest {
     @Test
     void sessionsBacklogsAndRetainedMessagesSurvive(@TempDir Path data) throws Exception {

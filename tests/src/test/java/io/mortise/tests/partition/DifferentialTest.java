@@ -21,6 +21,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ import java.util.stream.LongStream;
  * after the same compactions. Known differences: what is older than the batches known of a producer
  * has errors of its own here, and the greatest timestamp is always that of a record.
  */
+@Tag("no-rerun")
 final class DifferentialTest {
     private static final int STEPS = 250;
     private static final long DELETE_RETENTION = 1_000_000;

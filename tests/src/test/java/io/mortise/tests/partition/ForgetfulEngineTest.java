@@ -17,6 +17,7 @@ import io.mortise.spi.storage.StorageEngineProvider;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 
 /** The model is worth something: an engine that skips {@code force} does not pass it. */
+@Tag("no-rerun")
 final class ForgetfulEngineTest {
     @Test
     void isFoundOut() {

@@ -18,6 +18,7 @@ import io.mortise.spi.testing.SimulatedFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.tests.kafka.Stored;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * {@code PluginTransactionTest} has many more crashes, in a simulation.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("no-rerun")
 class TransactingPluginTest {
     /** Takes each message from a queue and writes it to three topics. */
     private static final String RELAY =

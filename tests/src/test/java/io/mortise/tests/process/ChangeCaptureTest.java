@@ -51,6 +51,7 @@ import java.util.stream.LongStream;
  * and connector-jdbc to MySQL, in the packaged broker. Triggers in MySQL note every write.
  */
 @Tag("deep")
+@Tag("no-rerun")
 class ChangeCaptureTest {
     private static final int ROWS = 100_000;
     private static final int KILLS = 10;

@@ -53,6 +53,7 @@ import java.util.stream.Stream;
  */
 @Timeout(900)
 @Tag("system")
+@Tag("no-rerun")
 class ColdReadersTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final List<String> VALUES =

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
  * server is away meanwhile.
  */
 @Tag("system")
+@Tag("no-rerun")
 class ConnectorKillTest {
     private static final int ROWS = 20_000;
     private static final long DEADLINE_SECONDS = 180;

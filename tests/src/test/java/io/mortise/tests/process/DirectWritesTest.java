@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Large batches of Kafka's producer bypass the page cache of a real file system. */
 @Tag("system")
+@Tag("no-rerun")
 class DirectWritesTest {
     private static final String TOPIC = "bulk";
     private static final int RECORDS = 2_000;

@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 /** Runs connector-iceberg in the packaged broker, and reads its tables with pyiceberg. */
 @Tag("deep")
 @Timeout(900)
+@Tag("no-rerun")
 class IcebergTableTest {
     private static final Path GUIDE =
             Path.of(System.getProperty("mortise.root"), "docs/connectors/datasets.md");

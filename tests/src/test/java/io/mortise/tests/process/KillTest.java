@@ -12,6 +12,7 @@ import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * order per key is kept. The page cache survives SIGKILL, so a missing force shows in the tests on
  * the simulated files, not here.
  */
+@Tag("no-rerun")
 class KillTest {
     private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 2;
     private static final int PUBLISHERS = 4;

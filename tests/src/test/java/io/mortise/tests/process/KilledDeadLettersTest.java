@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
  * letters go to {@code letters}. Each message is a number.
  */
 @Tag("system")
+@Tag("no-rerun")
 class KilledDeadLettersTest {
     private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 20 : 1;
     private static final int CONFIRMED = 2_000;

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A broker killed while RabbitMQ's client publishes with confirms. */
 @Tag("system")
+@Tag("no-rerun")
 class KilledQueuesTest {
     private static final int ROUNDS = Boolean.getBoolean("mortise.deep") ? 50 : 2;
 

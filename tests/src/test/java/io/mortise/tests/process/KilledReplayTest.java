@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
  */
 @Tag("deep")
 @Timeout(600)
+@Tag("no-rerun")
 class KilledReplayTest {
     private static final int LETTERS = 30_000;
 

@@ -40,6 +40,7 @@ import java.util.function.Predicate;
  */
 @Timeout(600)
 @Tag("system")
+@Tag("no-rerun")
 class OlderClusterDataTest {
     private static final Path KEPT = Path.of("src", "test", "data", "cluster");
     private static final List<Integer> NODES = List.of(0, 1, 2);

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 @Tag("system")
+@Tag("no-rerun")
 class OlderDataTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
     private static final Path KEPT = Path.of("src", "test", "data");

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 /** Tiered topics under kills and at volume. It prints rates and request counts. */
 @Tag("deep")
 @Timeout(1_200)
+@Tag("no-rerun")
 class TieredLoadTest {
     private static final String PADDING = "-" + "x".repeat(64 << 10);
 

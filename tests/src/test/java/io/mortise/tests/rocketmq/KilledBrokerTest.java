@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** kill -9 under sends, transactions and POP. */
 @Tag("system")
+@Tag("no-rerun")
 class KilledBrokerTest {
     private static final int KILLS = Boolean.getBoolean("mortise.deep") ? 10 : 1;
     private static final String POP =

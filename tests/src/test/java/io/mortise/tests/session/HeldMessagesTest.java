@@ -23,6 +23,7 @@ import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Held messages on the segment engine, over files that forget at a crash what was not forced. */
 @ExtendWith(IgnoredLeaks.class)
+@Tag("no-rerun")
 final class HeldMessagesTest {
     private static final String OWNER = "test";
     private static final int PARTITIONS = 3;

@@ -35,6 +35,7 @@ import io.mortise.spi.transaction.Transaction;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ import java.util.stream.LongStream;
  * segment engine, over files that forget at a crash what was not forced.
  */
 @ExtendWith(IgnoredLeaks.class)
+@Tag("no-rerun")
 final class PluginTransactionTest {
     private static final List<String> OUTPUTS = List.of("a", "b", "c");
     private static final long MILLI = 1_000_000;

@@ -35,6 +35,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -55,6 +56,7 @@ import java.util.concurrent.CompletionStage;
  * which is next. Whatever dies when: committed readers find each number once and in order.
  */
 @ExtendWith(IgnoredLeaks.class)
+@Tag("no-rerun")
 final class PositionTransactionTest {
     private static final int PARTITIONS = 3;
     private static final long MILLI = 1_000_000;

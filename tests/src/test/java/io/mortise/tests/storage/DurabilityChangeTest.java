@@ -21,6 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import java.util.concurrent.locks.LockSupport;
  * power goes: what was acknowledged at DISK is there. The logs lie on a simulated disk that forgets
  * what was not forced.
  */
+@Tag("no-rerun")
 class DurabilityChangeTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 

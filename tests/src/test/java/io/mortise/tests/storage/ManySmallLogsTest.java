@@ -23,6 +23,7 @@ import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.TestStorageContext;
 import io.mortise.storage.segment.SegmentStorageProvider;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** What very many small logs cost: files, bytes on the disk, descriptors, forces, memory. */
+@Tag("no-rerun")
 class ManySmallLogsTest {
     private static final int LOGS = 10_000;
     private static final int ROUNDS = 6;

@@ -21,6 +21,7 @@ import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.TestStorageContext;
 import io.mortise.storage.rocksdb.RocksStorageProvider;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import java.util.Random;
 import java.util.UUID;
 
 /** SIGKILL in the middle of rounds over many logs: what was forced is there, whole and in order. */
+@Tag("no-rerun")
 class RocksKillTest {
     private static final int LOGS = 50;
     private static final int EPOCH = 1;

@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
  */
 @Tag("deep")
 @Timeout(600)
+@Tag("no-rerun")
 class ManyTenantsTest {
     private static final int TENANTS = 100;
     private static final String NAME = "orders";

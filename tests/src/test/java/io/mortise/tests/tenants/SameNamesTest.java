@@ -46,6 +46,7 @@ import java.util.concurrent.TimeUnit;
  */
 @Timeout(420)
 @Tag("system")
+@Tag("no-rerun")
 class SameNamesTest {
     private static final List<Account> ACCOUNTS =
             List.of(new Account("ann@north", "north"), new Account("bob@south", "south"));

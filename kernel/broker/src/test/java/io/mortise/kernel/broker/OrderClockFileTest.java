@@ -11,12 +11,14 @@ import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+@Tag("no-rerun")
 class OrderClockFileTest {
     private static final long HOUR = TimeUnit.HOURS.toMillis(1);
 

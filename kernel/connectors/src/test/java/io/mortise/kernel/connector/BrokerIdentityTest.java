@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The names under which sinks store positions and generate ids. */
+@Tag("no-rerun")
 class BrokerIdentityTest {
     private final MemorySystem system = new MemorySystem();
     private final Map<String, String> names = new ConcurrentHashMap<>();

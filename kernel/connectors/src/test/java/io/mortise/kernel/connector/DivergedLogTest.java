@@ -13,6 +13,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A sink whose external system knows offsets, after the log has lost exported records. */
+@Tag("no-rerun")
 class DivergedLogTest {
     private final MemorySystem system = new MemorySystem();
     private ConnectorNode node = new ConnectorNode();

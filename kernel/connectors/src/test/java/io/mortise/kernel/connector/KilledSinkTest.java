@@ -11,6 +11,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
  * A node dies with the power at a moment of a sink's task, and another one goes on with its files:
  * nothing is lost, and nothing doubled where the other system keeps positions.
  */
+@Tag("no-rerun")
 class KilledSinkTest {
     private static final int RECORDS = 12;
     private static final int BATCH = 3;

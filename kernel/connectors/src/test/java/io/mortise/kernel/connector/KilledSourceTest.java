@@ -9,6 +9,7 @@ import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /** A node dies with the power again and again while a source counts. */
+@Tag("no-rerun")
 class KilledSourceTest {
     private static final int KILLS = 20;
     private static final int NUMBERS = 7 * 10 * KILLS;

@@ -11,6 +11,7 @@ import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The lag and the losses of a sink that is not connected. */
+@Tag("no-rerun")
 class SinkBacklogTest {
     private static final String LOST = "mortise_connector_overtaken_offsets_total";
 

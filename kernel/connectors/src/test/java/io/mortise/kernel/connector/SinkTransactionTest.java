@@ -14,6 +14,7 @@ import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import java.util.logging.Logger;
 import java.util.stream.IntStream;
 
 /** Sinks over a partition that transactions write to. */
+@Tag("no-rerun")
 class SinkTransactionTest {
     private final MemorySystem system = new MemorySystem();
     private ConnectorNode node = new ConnectorNode();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.delivery.CatchUpWorld.Sleeper;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,7 @@ import java.util.Set;
  * appends, compaction, retention, power loss that took its end, restarts. A seed that fails is run
  * alone with {@code -Dcatchup.seed=N}.
  */
+@Tag("no-rerun")
 class CatchUpModelTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 500 : 10;
     private static final int STEPS = 60;

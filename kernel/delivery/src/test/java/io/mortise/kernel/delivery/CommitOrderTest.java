@@ -14,6 +14,7 @@ import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.spi.broker.AckLevel;
 import io.mortise.spi.broker.Partition.Origin;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import java.util.Random;
 import java.util.TreeSet;
 
 /** What feeds and readers that catch up make of transactions, and how much they read for that. */
+@Tag("no-rerun")
 class CommitOrderTest {
     private final CatchUpWorld world = new CatchUpWorld();
     private final MemoryPartition log = world.partition;

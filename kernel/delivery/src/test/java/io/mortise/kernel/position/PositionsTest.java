@@ -22,6 +22,7 @@ import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /** Positions over topics in memory that forget at a crash what was not durable. */
+@Tag("no-rerun")
 class PositionsTest {
     private static final TenantId TENANT = TenantId.DEFAULT;
 

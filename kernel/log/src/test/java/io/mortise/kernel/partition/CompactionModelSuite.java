@@ -13,6 +13,7 @@ import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,6 +32,7 @@ import java.util.stream.LongStream;
  * a compaction. Every key must keep its latest value, as recorded in a reference map. A failure
  * reports its seed.
  */
+@Tag("no-rerun")
 public abstract class CompactionModelSuite {
     private static final long SECOND = 1_000_000_000L;
     private static final int STEPS = 150;

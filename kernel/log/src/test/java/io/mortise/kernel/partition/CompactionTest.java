@@ -19,6 +19,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ import java.util.List;
  * Tests the compaction of whole logs: which records are kept, when it runs, and which state
  * survives it.
  */
+@Tag("no-rerun")
 final class CompactionTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long DAY_MILLIS = 86_400_000L;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -48,6 +49,7 @@ import java.util.logging.Logger;
 
 /** Runs appenders, the writer and readers concurrently on real threads, with injected failures. */
 @Timeout(120)
+@Tag("no-rerun")
 final class ConcurrencyTest {
     /** Failures are on purpose here; their stacks would drown everything else. */
     private static final Logger LOG = Logger.getLogger("io.mortise.kernel.partition");

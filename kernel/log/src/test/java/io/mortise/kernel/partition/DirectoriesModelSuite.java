@@ -14,6 +14,7 @@ import io.mortise.spi.testing.SimulatedFileLayer.Trouble;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -32,6 +33,7 @@ import java.util.stream.LongStream;
  * crashes in between. Acknowledged records must remain in their original directory, and a healthy
  * disk must return to service within seconds.
  */
+@Tag("no-rerun")
 public abstract class DirectoriesModelSuite {
     private static final int PARTITIONS = 7;
     private static final int STEPS = 60;

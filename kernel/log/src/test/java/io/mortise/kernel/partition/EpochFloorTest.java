@@ -12,6 +12,7 @@ import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.testing.VolatileFileLayer;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
+@Tag("no-rerun")
 class EpochFloorTest {
     private static final String FILE = "epoch";
     private static final String COPY = "epoch.copy";

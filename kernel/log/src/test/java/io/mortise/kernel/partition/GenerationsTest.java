@@ -18,6 +18,7 @@ import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.RetentionHold;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Tests partitions whose topic changes its storage engine. */
+@Tag("no-rerun")
 final class GenerationsTest {
     private static final long MINUTE = 60_000_000_000L;
 

@@ -14,12 +14,14 @@ import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Tests the guarantees for idempotent producers (KIP-98). */
+@Tag("no-rerun")
 final class IdempotenceTest {
     private static final long DAY = 86_400_000_000_000L;
 

@@ -18,6 +18,7 @@ import io.mortise.spi.broker.Partition.Visibility;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
  * Tests opening, closing and deleting partitions, restarts, adding and removing engines, retention
  * and offset lookups.
  */
+@Tag("no-rerun")
 final class LogHostTest {
     private static final long MINUTE = 60_000_000_000L;
 

@@ -20,6 +20,7 @@ import io.netty.buffer.ByteBuf;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,6 +36,7 @@ import java.util.stream.LongStream;
  * Compares a partition with {@link LogModel} under random appends, idempotent producers, failures,
  * crashes and restarts. A failure reports its seed.
  */
+@Tag("no-rerun")
 public abstract class LogModelSuite {
     /** Failures are on purpose here; their stacks would drown everything else. */
     private static final Logger LOG = Logger.getLogger("io.mortise.kernel.partition");

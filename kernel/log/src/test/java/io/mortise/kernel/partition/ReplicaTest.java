@@ -22,6 +22,7 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** A leader's and a follower's log, between which the test carries the batches. */
+@Tag("no-rerun")
 final class ReplicaTest {
     private static final class Node implements Replication {
         final HandDriven world = new HandDriven(PartitionOptions.defaults(), this).withEngine();

@@ -17,9 +17,11 @@ import io.netty.buffer.ByteBuf;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a partition tracks open and aborted transactions and which markers may end them. */
+@Tag("no-rerun")
 final class TransactionTest {
     private final HandDriven world = new HandDriven().withEngine();
     private PartitionLog log = world.open(0);

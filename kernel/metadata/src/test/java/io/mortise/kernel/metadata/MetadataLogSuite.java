@@ -16,6 +16,7 @@ import io.mortise.spi.TopicId;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** What every carrier of metadata must do; {@link #carrier} opens the same data each time. */
+@Tag("no-rerun")
 public abstract class MetadataLogSuite {
     private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("metadata-test");
     private final Random random = new Random(42);

@@ -12,8 +12,10 @@ import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("no-rerun")
 class QueueLimitsTest {
     private static final QueueOptions KEEPS = QueueOptions.DEFAULT.withKeepsDead(true);
 

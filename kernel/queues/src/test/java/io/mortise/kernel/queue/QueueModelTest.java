@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.queue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random operations, failures, crashes and clocks that are set, against a plain list of what the
  * queue holds. A seed that fails is run alone with {@code -Dqueue.seed=N}.
  */
+@Tag("no-rerun")
 class QueueModelTest {
     /** Seeds from here on write transactions, too. */
     private static final int WITH_TRANSACTIONS = 100_000;

@@ -10,6 +10,7 @@ import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.Overflow;
 import io.mortise.spi.record.Header;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** A queue is first in, first out, whichever partitions its messages are in. */
+@Tag("no-rerun")
 class QueueOrderTest {
     private static final QueueOptions KEEPS_DEAD = QueueOptions.DEFAULT.withKeepsDead(true);
 

@@ -11,6 +11,7 @@ import io.mortise.kernel.state.StateRecords;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueCounts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Random;
 
 /** The log of the queues' own state, on a disk that fails. */
+@Tag("no-rerun")
 class QueueStateTest {
     /** Its states are read again after it failed, until that succeeds: nobody starts the broker. */
     @Test

@@ -23,12 +23,14 @@ import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.Selector;
 import io.mortise.spi.record.Header;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
+@Tag("no-rerun")
 class QueueTest {
     private final QueueWorld world = new QueueWorld();
 

@@ -13,8 +13,10 @@ import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueOptions.RetryDelay;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("no-rerun")
 class QueueTimesTest {
     private static final long MINUTE = 60_000;
     private static final QueueOptions KEEPS = QueueOptions.DEFAULT.withKeepsDead(true);

@@ -16,6 +16,7 @@ import io.mortise.spi.queue.QueueSource;
 import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.TopicQueue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Queues over a partition that transactions write to. */
+@Tag("no-rerun")
 class QueueTransactionTest {
     private final QueueWorld world = new QueueWorld();
     private final MemoryPartition log = world.topics.add("t", 1).partitions().getFirst();

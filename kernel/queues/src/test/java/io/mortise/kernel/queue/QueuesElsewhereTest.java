@@ -10,9 +10,11 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queues whose shard another node leads. */
+@Tag("no-rerun")
 final class QueuesElsewhereTest {
     @Test
     void theyKeepNobodyWaitingAndAreRefused() {

@@ -10,9 +10,11 @@ import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueOptions;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What queues need against what retention wants. */
+@Tag("no-rerun")
 class StragglersTest {
     private static final long TIDY_MILLIS = 10_000;
 

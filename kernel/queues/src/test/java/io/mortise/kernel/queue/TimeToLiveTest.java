@@ -15,6 +15,7 @@ import io.mortise.spi.queue.Queue;
 import io.mortise.spi.queue.QueueOptions;
 import io.mortise.spi.queue.QueueSpec;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A time to live starts when the queue can first deliver the message. */
+@Tag("no-rerun")
 class TimeToLiveTest {
     private static final QueueOptions KEEPS = QueueOptions.DEFAULT.withKeepsDead(true);
 

@@ -19,6 +19,7 @@ import io.mortise.spi.queue.QueueSpec;
 import io.mortise.spi.queue.TopicQueue;
 import io.mortise.spi.queue.TopicQueue.Position;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
+@Tag("no-rerun")
 class TopicQueueTest {
     private final QueueWorld world = new QueueWorld();
 

@@ -15,6 +15,7 @@ import io.mortise.spi.security.Principal;
 import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 
+@Tag("no-rerun")
 class AuditFilesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

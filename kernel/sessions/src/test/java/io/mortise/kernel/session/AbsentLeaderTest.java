@@ -9,11 +9,13 @@ import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.kernel.delivery.MemoryTopics.MemoryTopic;
 import io.mortise.spi.broker.Session.End;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** A subscription begins at the end that a partition has then, though nobody can tell it. */
+@Tag("no-rerun")
 class AbsentLeaderTest {
     private final World world = new World(9);
     private final MemoryTopic topic = world.topics.add("t", 1);

@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.delivery.publish.DelayedPublishes;
 import io.mortise.spi.broker.Session.End;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Delayed QoS 2 publishes of a persistent session, on a storage that supports held messages. */
+@Tag("no-rerun")
 public abstract class DelayedExactlyOnceSuite {
     private final SessionStorage.Factory storage;
 

@@ -13,11 +13,13 @@ import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Subscription.RetainHandling;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** When the claim of an exclusive subscription ends. */
+@Tag("no-rerun")
 class ExclusiveClaimsTest {
     private static final Subscription CLAIM =
             new Subscription(

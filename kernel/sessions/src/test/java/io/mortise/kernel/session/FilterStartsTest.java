@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.spi.broker.Session.End;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import java.util.List;
     "t/one, +/two, 2",
     "+/one, +/two, 1"
 })
+@Tag("no-rerun")
 class FilterStartsTest {
     private static final int COUNT = 20;
 

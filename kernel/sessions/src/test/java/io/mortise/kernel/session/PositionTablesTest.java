@@ -11,6 +11,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Session.End;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 
 /** Sessions whose filters may match in very many partitions. */
+@Tag("no-rerun")
 class PositionTablesTest {
     private static final String LOG = "__mortise_position_tables";
     private static final int TOPICS = 20;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.kernel.delivery.MemoryPartition;
 import io.mortise.spi.broker.Session;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * One client's messages arrive in the order in which it sent them, whatever their topics and QoS.
  */
+@Tag("no-rerun")
 class PublisherOrderTest {
     private static final int PUBLISHERS = 3;
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 2_000 : 40;

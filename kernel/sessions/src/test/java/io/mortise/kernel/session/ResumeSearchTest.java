@@ -9,6 +9,7 @@ import io.mortise.kernel.delivery.TransactionWriter;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Session.End;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /** More wildcard sessions return at once than the throttle has permits for. */
+@Tag("no-rerun")
 class ResumeSearchTest {
     private static final int TOPICS = 16;
     private static final int PERMITS = 16;

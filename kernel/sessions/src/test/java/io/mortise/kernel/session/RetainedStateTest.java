@@ -15,6 +15,7 @@ import io.mortise.spi.broker.Session.End;
 import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** A subscriber ends with the newest value of every address, whatever was published meanwhile. */
+@Tag("no-rerun")
 class RetainedStateTest {
     private final World world = new World(1);
     private final Client publisher = world.connected("p");

@@ -9,6 +9,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Session;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Retained messages that are read from their log, and more of them than one page holds. */
+@Tag("no-rerun")
 class RetainedStreamingTest {
     private static final String LOG = "__mortise_retained";
     private static final int COUNT = 700;

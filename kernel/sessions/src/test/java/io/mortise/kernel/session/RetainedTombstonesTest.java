@@ -14,11 +14,13 @@ import io.mortise.spi.broker.Partition.Origin;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
 /** Kafka's tombstones and retained messages. */
+@Tag("no-rerun")
 class RetainedTombstonesTest {
     private final World world = new World(1);
     private final MemoryTopics.MemoryTopic topic = world.topics.add("t", 1);

@@ -12,6 +12,7 @@ import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.Will;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** What was promised is still there after the process died. */
+@Tag("no-rerun")
 class SessionCrashTest {
     private final World world = new World(3);
 

@@ -18,6 +18,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Session.End;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** One partition alone fails or is full, and connections change meanwhile. */
+@Tag("no-rerun")
 class SessionFaultsTest {
     private final World world = new World(5);
     private final List<@Nullable Refusal> answers = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import java.util.Set;
  * Random publishers, subscribers, slow receivers, full and cold partitions, disconnects, takeovers
  * and crashes; whatever was confirmed must arrive, in order, and exactly once where promised.
  */
+@Tag("no-rerun")
 public abstract class SessionModelSuite {
     /** Opens what the sessions of one run are kept on. */
     protected abstract SessionStorage open(FakeClock clock, FakeScheduler scheduler, long seed);

@@ -15,6 +15,7 @@ import io.mortise.spi.broker.Subscription.RetainHandling;
 import io.mortise.spi.broker.Unsubscription;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** Subscriptions that begin in the past. */
+@Tag("no-rerun")
 class SessionReplayTest {
     private World world = new World(1);
 

@@ -9,6 +9,7 @@ import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.ShareStrategies;
 import io.mortise.spi.broker.ShareStrategy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Shared subscriptions at QoS 2 (MQTT 5.0, section 4.8.2). */
+@Tag("no-rerun")
 class SharedExactlyOnceTest {
     private static final String GROUP = "$share/g/t/#";
 

@@ -10,12 +10,14 @@ import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Subscription.RetainHandling;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** MQTT 5.0, section 4.8.2. */
+@Tag("no-rerun")
 class SharedSubscriptionTest {
     private static final String GROUP = "$share/g/t/#";
 

@@ -15,6 +15,7 @@ import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.storage.KeyValueBatch;
 import io.mortise.spi.storage.KeyValueSpace;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /** Sessions that nobody uses, in an index and not in memory. */
+@Tag("no-rerun")
 class SleepingSessionsTest {
     private final ForgetfulSpace space = new ForgetfulSpace();
     private final World world = new World(1, (clock, scheduler, seed) -> storage(scheduler));

@@ -16,6 +16,7 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.runtime.Scheduler;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  * before it is committed, and all of it then. Subscribers get the rest meanwhile; who reads by
  * offset waits.
  */
+@Tag("no-rerun")
 public abstract class TransactionSuite {
     private final World world;
     private final Map<String, Supplier<List<String>>> readers = new LinkedHashMap<>();

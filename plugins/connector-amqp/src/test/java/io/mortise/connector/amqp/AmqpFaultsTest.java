@@ -27,6 +27,7 @@ import java.util.Map;
 
 /** The ways in which RabbitMQ declines a message or ends a consumer. */
 @Tag("system")
+@Tag("no-rerun")
 class AmqpFaultsTest {
     @RegisterExtension static final Rabbit RABBIT = new Rabbit();
 

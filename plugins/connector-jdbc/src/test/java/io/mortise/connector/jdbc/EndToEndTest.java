@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 
 /** Into tables and out of them, through a broker. */
 @Tag("system")
+@Tag("no-rerun")
 class EndToEndTest {
     private static final int MESSAGES = 300;
 

@@ -22,6 +22,7 @@ import java.util.Map;
 
 /** What every sink does, on each kind of database. */
 @Tag("system")
+@Tag("no-rerun")
 class SinkKitTest {
     /** The kit on one of them. */
     abstract static class Kit extends SinkConnectorTck {

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 
 /** What every source does, on each kind of database. */
 @Tag("system")
+@Tag("no-rerun")
 class SourceKitTest {
     /** The kit on one of them. */
     abstract static class Kit extends SourceConnectorTck {

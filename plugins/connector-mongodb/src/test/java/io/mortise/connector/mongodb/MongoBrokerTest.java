@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 
 /** From a client to MongoDB and back, through a broker. */
 @Tag("system")
+@Tag("no-rerun")
 class MongoBrokerTest {
     private static final int ROUND = 20;
 

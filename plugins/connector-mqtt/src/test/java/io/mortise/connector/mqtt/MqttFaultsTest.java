@@ -41,6 +41,7 @@ import java.util.Map;
 
 /** What one side of a bridge declines is not lost on the other. */
 @Tag("system")
+@Tag("no-rerun")
 class MqttFaultsTest {
     @TempDir private Path folder;
 

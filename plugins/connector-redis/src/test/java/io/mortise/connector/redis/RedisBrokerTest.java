@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 
 /** From a client to Redis and back, through a broker. */
 @Tag("system")
+@Tag("no-rerun")
 class RedisBrokerTest {
     private static final int ROUND = 20;
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * Compares the results of generated queries with DuckDB's. {@code mortise.seed} selects other
  * queries.
  */
+@Tag("no-rerun")
 class DuckDbComparisonTest {
     private static final int QUERIES = Boolean.getBoolean("mortise.deep") ? 2_000 : 160;
     private static final long SEED = Long.getLong("mortise.seed", 1);

@@ -21,6 +21,7 @@ import io.mortise.spi.testing.VolatileFileLayer.Operation;
 import io.mortise.storage.segment.file.CommitFile;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** Files of the commit log that are made ahead, and of others: old bytes are never believed. */
+@Tag("no-rerun")
 class CommitFilesTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(1, 1)), 0, 0);
 

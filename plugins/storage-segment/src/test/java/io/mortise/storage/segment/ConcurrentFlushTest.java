@@ -16,6 +16,7 @@ import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.UUID;
@@ -23,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** Retention, compaction and closing a log flush the round from other threads than the writer's. */
+@Tag("no-rerun")
 class ConcurrentFlushTest {
     private static final LogConfig DISK = new LogConfig(Durability.DISK, 1 << 20, 0);
 

@@ -21,6 +21,7 @@ import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** The checkpoint is there twice: damage to one stops nothing, damage to both changes nothing. */
+@Tag("no-rerun")
 class SegmentCheckpointTest {
     private static final String FIRST = "checkpoint";
     private static final String COPY = "checkpoint.copy";

@@ -27,6 +27,7 @@ import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 import io.mortise.storage.segment.file.Frame;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Bytes that change on the disk take no more with them than the batch that they are of. */
+@Tag("no-rerun")
 class SegmentDamageTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(80, 1)), 1, 1);
     private static final int BATCHES = 40;

@@ -23,6 +23,7 @@ import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 import io.mortise.storage.segment.file.ExtentFile;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Which rounds bypass the page cache, and what becomes of their data. */
+@Tag("no-rerun")
 class SegmentDirectWritesTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(9, 1)), 1, 1);
     private static final int EXTENT_BYTES = 4 << 20;

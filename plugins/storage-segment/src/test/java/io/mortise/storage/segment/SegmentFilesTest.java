@@ -20,6 +20,7 @@ import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /** What lies in which file, when it is forced, and what a bad or foreign byte does. */
+@Tag("no-rerun")
 class SegmentFilesTest {
     private VolatileFileLayer files = new VolatileFileLayer();
 

@@ -22,6 +22,7 @@ import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /** Every error says which log, which file, where, and what to do. */
+@Tag("no-rerun")
 class SegmentMessagesTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(82, 1)), 1, 1);
     private static final String EXTENT = "extents/1-0.extent";

@@ -11,6 +11,7 @@ import io.mortise.spi.testing.ForwardingFileLayer;
 import io.mortise.spi.testing.LogModel;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Random work, failures and power losses beside a model; a failure names its seed. */
+@Tag("no-rerun")
 class SegmentModelTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 1000 : 20;
     private static final int STEPS = 600;

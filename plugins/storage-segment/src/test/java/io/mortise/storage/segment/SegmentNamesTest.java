@@ -19,6 +19,7 @@ import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Names of extents that are not durable, or are being deleted. */
+@Tag("no-rerun")
 class SegmentNamesTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(1, 1)), 1, 0);
     private static final long IDLE_NANOS = 100_000_000_000L;

@@ -24,6 +24,7 @@ import java.io.IOException;
  * power losses and disk failures; a failure names its seed.
  */
 @Tag("system")
+@Tag("no-rerun")
 class SegmentPackModelTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 4000 : 40;
     private static final int STEPS = 400;

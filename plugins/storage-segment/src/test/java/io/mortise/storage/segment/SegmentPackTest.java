@@ -24,6 +24,7 @@ import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /** When packs are made, rewritten and deleted, and what happens to logs if something is wrong. */
+@Tag("no-rerun")
 class SegmentPackTest {
     private static final int SMALL_LOGS = 20;
     private static final int RECORDS = 5;

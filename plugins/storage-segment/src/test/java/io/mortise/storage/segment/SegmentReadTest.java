@@ -22,6 +22,7 @@ import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /** What reading costs: bytes that were checked once are lent without a look at the file. */
+@Tag("no-rerun")
 class SegmentReadTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(81, 1)), 1, 1);
     private static final int MAX_BYTES = 64 << 10;

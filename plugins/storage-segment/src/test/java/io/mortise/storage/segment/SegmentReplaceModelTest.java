@@ -16,6 +16,7 @@ import io.mortise.spi.testing.EngineHarness;
 import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Replacements between power losses and disk failures: afterwards all is old or all is new. */
+@Tag("no-rerun")
 class SegmentReplaceModelTest {
     private static final int SEEDS = Boolean.getBoolean("mortise.deep") ? 2000 : 75;
     private static final int STEPS = 120;

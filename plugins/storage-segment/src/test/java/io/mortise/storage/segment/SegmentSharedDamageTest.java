@@ -18,6 +18,7 @@ import io.mortise.spi.testing.EngineHarness;
 import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /** Damage in the commit log where the frames of two logs meet. */
+@Tag("no-rerun")
 class SegmentSharedDamageTest {
     private static final String FILE = "commit/0000000001.commit";
 

@@ -17,6 +17,7 @@ import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /** An extent's trailer that the disk refused, and the page cache has. */
+@Tag("no-rerun")
 class SegmentTrailerTest {
     private static final LogId ID = new LogId(TenantId.DEFAULT, new TopicId(new UUID(3, 1)), 1, 0);
     private static final String PATH = "extents/1-0.extent";

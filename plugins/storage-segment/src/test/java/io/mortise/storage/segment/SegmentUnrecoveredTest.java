@@ -18,12 +18,14 @@ import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.VolatileFileLayer;
 import io.mortise.spi.testing.VolatileFileLayer.Operation;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.UUID;
 
 /** A disk that fails at the start costs a log no batch, however long it cannot be opened. */
+@Tag("no-rerun")
 class SegmentUnrecoveredTest {
     private final VolatileFileLayer files = new VolatileFileLayer();
     private final EngineHarness harness = EngineBench.packing(1, files);

@@ -10,6 +10,7 @@ import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.lang.management.ManagementFactory;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /** The compatibility tests and helper methods that all kinds of connectors share. */
+@Tag("no-rerun")
 abstract class ConnectorTck {
     private static final AtomicLong NUMBERS = new AtomicLong(1);
     private static final long NUMBERS_OF_A_TEST = 1_000_000;

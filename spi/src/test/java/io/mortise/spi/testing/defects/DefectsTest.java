@@ -26,6 +26,7 @@ import java.util.List;
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("system")
+@Tag("no-rerun")
 class DefectsTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
 

@@ -9,6 +9,7 @@ import io.mortise.spi.objects.ObjectStore;
 import io.mortise.spi.testing.MemoryObjectStore;
 import io.mortise.spi.testing.tck.ObjectStoreTck;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 
 /** The kit for object stores fails on broken ones. */
 @SuppressWarnings("JUnitMethodInvoked") // The kit's tests are the subject.
+@Tag("no-rerun")
 class ObjectStoreDefectsTest {
     private static ObjectStoreTck kit(ObjectStore store) {
         return new ObjectStoreTck() {

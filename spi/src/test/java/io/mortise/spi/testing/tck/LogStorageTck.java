@@ -7,6 +7,7 @@ import io.mortise.spi.storage.StorageEngine;
 import io.mortise.spi.storage.StorageEngineProvider;
 
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 import java.util.Map;
 
@@ -30,6 +31,7 @@ import java.util.Map;
  * <p>The files, the clock and the scheduler are simulated. All injected failures derive from seeds,
  * which a failing test reports. {@code -Dmortise.deep=true} tries many more seeds.
  */
+@Tag("no-rerun")
 public abstract class LogStorageTck {
     /** Returns the provider of the engine under test. */
     protected abstract StorageEngineProvider provider();

@@ -14,6 +14,7 @@ import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.TestStorageContext;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -32,6 +33,7 @@ import java.util.stream.IntStream;
 /**
  * The tests that every {@link ObjectStore} must pass. Each uses a folder of its own in the store.
  */
+@Tag("no-rerun")
 public abstract class ObjectStoreTck {
     /** More than one page of a listing in S3 and HDFS. */
     private static final int MANY = 1_010;

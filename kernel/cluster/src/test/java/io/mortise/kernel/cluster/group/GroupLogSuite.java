@@ -12,6 +12,7 @@ import io.mortise.kernel.cluster.group.GroupLog.Position;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -33,6 +34,7 @@ import java.util.zip.CRC32C;
  * machine, so the tests reopen members and repeat proposals as the broker would.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("no-rerun")
 public abstract class GroupLogSuite {
     /** The size up to which the logs under test must keep entries for other members. */
     public static final long MAX_LOG_BYTES = 24 << 20;

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 
 /** Holds elections among three real Ratis servers, some of which have lost entries. */
 @Tag("system")
+@Tag("no-rerun")
 final class ElectionSafetyTest {
     private static final int ELECTION_TIMEOUT_MILLIS = 300;
 

@@ -49,6 +49,7 @@ import java.util.concurrent.TimeoutException;
  */
 @Timeout(120)
 @Tag("system")
+@Tag("no-rerun")
 final class FollowerRepliesTest {
     private static final int NO_ELECTIONS_MILLIS = 600_000;
 

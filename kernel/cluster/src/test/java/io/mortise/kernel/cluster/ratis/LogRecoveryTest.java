@@ -17,6 +17,7 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Recovers segments that Ratis itself has written. */
+@Tag("no-rerun")
 class LogRecoveryTest {
     private static final int ENTRIES = 3;
     private static final int PREALLOCATED_BYTES = 4096;

@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 
 /** Runs the contract's suite against three Ratis servers on loopback. */
 @Tag("system")
+@Tag("no-rerun")
 final class RatisGroupLogTest {
     private static final int ELECTION_TIMEOUT_MILLIS = 300;
     private static final long MAX_LOG_BYTES = GroupLogSuite.MAX_LOG_BYTES;

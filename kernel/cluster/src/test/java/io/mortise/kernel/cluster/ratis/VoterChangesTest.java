@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 
 /** Grows a group of real Ratis servers from one founder. */
 @Tag("system")
+@Tag("no-rerun")
 final class VoterChangesTest {
     private static final Position FOUNDING = new Position(7, 0);
 

@@ -12,12 +12,14 @@ import io.mortise.spi.testing.FakeClock;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.VolatileFileLayer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.Set;
 import java.util.SplittableRandom;
 
+@Tag("no-rerun")
 final class CheckpointerTest {
     private final VolatileFileLayer files = new VolatileFileLayer();
     private final FakeClock clock = new FakeClock();

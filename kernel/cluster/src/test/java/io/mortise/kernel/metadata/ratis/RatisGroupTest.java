@@ -58,6 +58,7 @@ import java.util.stream.Stream;
 
 /** Three nodes in one JVM. */
 @Tag("system")
+@Tag("no-rerun")
 final class RatisGroupTest {
     private static final String CLUSTER = DataDirectory.newClusterId(new Random(7));
 

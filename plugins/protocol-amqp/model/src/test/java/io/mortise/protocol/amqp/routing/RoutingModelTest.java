@@ -9,6 +9,7 @@ import io.mortise.protocol.amqp.codec.FieldTable;
 import io.mortise.protocol.amqp.codec.FieldValue;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +28,7 @@ import java.util.Set;
  * Random declarations, bindings and their ends, and after each a message, whose queues are those
  * that a list of all bindings gives by the rules of AMQP 0-9-1, 3.1.3.
  */
+@Tag("no-rerun")
 class RoutingModelTest {
     private static final List<ExchangeType> TYPES =
             List.of(

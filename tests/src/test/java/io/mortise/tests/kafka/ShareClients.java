@@ -165,6 +165,11 @@ final class ShareClients implements AutoCloseable {
         return all;
     }
 
+    /**
+     * Sends the acknowledgements for the last poll and waits for the result. The client keeps those
+     * of an earlier poll for its next fetch, which may not happen before another poll. A test that
+     * checks the group's offsets must therefore commit after each poll.
+     */
     static void commit(KafkaShareConsumer<?, ?> member) {
         assertThat(member.commitSync().values()).allSatisfy(it -> assertThat(it).isEmpty());
     }

@@ -40,7 +40,6 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -63,7 +62,6 @@ import java.util.logging.Logger;
 /** Share groups as Kafka's Java client meets them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
-@Tag("system")
 class ShareGroupsTest {
     private EmbeddedBroker broker;
     private ShareClients clients;
@@ -316,6 +314,7 @@ class ShareGroupsTest {
             producer.send(new ProducerRecord<>("txn", "k", "committed")).get();
             clients.produce("txn", 0, 1);
             assertThat(values(poll(member, 1))).containsExactly("0");
+            commit(member);
             producer.commitTransaction();
             assertThat(poll(member, 1))
                     .map(it -> it.value() + "@" + it.offset())
@@ -335,6 +334,7 @@ class ShareGroupsTest {
             producer.send(new ProducerRecord<>("dirty", "aborted")).get();
             producer.abortTransaction();
             assertThat(values(poll(member, 1))).containsExactly("aborted");
+            commit(member);
 
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("dirty", "open")).get();
@@ -384,10 +384,12 @@ class ShareGroupsTest {
             producer.send(new ProducerRecord<>("switch", "before")).get();
             clients.produce("switch", 0, 1);
             assertThat(values(poll(member, 1))).containsExactly("0");
+            commit(member);
 
             clients.configure("switch", "share.isolation.level=read_uncommitted");
             producer.send(new ProducerRecord<>("switch", "after")).get();
             assertThat(values(poll(member, 1))).containsExactly("after");
+            commit(member);
             producer.commitTransaction();
             assertThat(values(poll(member, 1))).containsExactly("before");
             commit(member);

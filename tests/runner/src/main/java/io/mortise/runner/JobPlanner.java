@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -37,12 +38,12 @@ final class JobPlanner {
 
     private final Path root;
     private final Path reports;
-    private final boolean deep;
+    private final RunOptions options;
 
-    JobPlanner(Path root, Path reports, boolean deep) {
+    JobPlanner(Path root, Path reports, RunOptions options) {
         this.root = root;
         this.reports = reports;
-        this.deep = deep;
+        this.options = options;
     }
 
     /** Returns the jobs in the order in which they should start: the long ones first. */
@@ -59,6 +60,15 @@ final class JobPlanner {
                 .sorted(Comparator.comparingInt(group -> -weight(group.getValue())))
                 .forEach(group -> jobs.add(tests(group.getKey(), group.getValue())));
         return jobs;
+    }
+
+    /** Returns a job that runs one class of a planned job again, in a JVM of its own. */
+    Job rerun(Selection selection, String jobName, String className) {
+        // Two modules may have a class of the same name, so the job is part of the key.
+        List<TestClass> classes = Objects.requireNonNull(groups(selection.tests()).get(jobName));
+        return tests(
+                jobName + "-rerun-" + className.replace("io.mortise.", ""),
+                classes.stream().filter(it -> it.name().equals(className)).toList());
     }
 
     /** Groups by module, and the tests of the assembled broker by package. */
@@ -109,16 +119,17 @@ final class JobPlanner {
     private Job tests(String name, List<TestClass> classes) {
         BuiltModule module = classes.getFirst().module();
         List<String> command = new ArrayList<>(List.of(JAVA, "-ea"));
-        if (!deep) {
+        if (!options.deep()) {
             module.words("mortise.test.compilerLevel")
                     .forEach(level -> command.add("-XX:TieredStopAtLevel=" + level));
         }
         command.addAll(module.words("mortise.test.jvm"));
-        command.add("-Dmortise.deep=" + deep);
+        command.add("-Dmortise.deep=" + options.deep());
         command.add("-Dmortise.root=" + root);
         command.add("-Dmortise.version=" + module.words("mortise.version").getFirst());
         command.addAll(List.of("-cp", testClassPath(module), TestJvm.class.getName()));
         command.add(Job.results(reports, name).toString());
+        command.add(options.tagExpression());
         classes.forEach(test -> command.add(test.name()));
         return new Job(
                 name, groupName(classes.getFirst()), module.folder(), command, classes.size());

@@ -21,6 +21,22 @@ record JobResult(String name, String processFailure, Path log, List<ClassResult>
         return processFailure.isEmpty() && classes.stream().allMatch(it -> it.failed() == 0);
     }
 
+    /** Returns the failed classes that may run again: none if the process crashed or was killed. */
+    List<ClassResult> classesToRerun() {
+        if (!processFailure.isEmpty()) {
+            return List.of();
+        }
+        return classes.stream()
+                .filter(it -> it.failed() > 0)
+                .filter(it -> it.failures().stream().allMatch(ClassResult.Failure::rerunAllowed))
+                .toList();
+    }
+
+    /** Returns true if the job skipped the test, which is named as in a failure. */
+    boolean skipped(String test) {
+        return logLines().stream().anyMatch(line -> line.contains(TestJvm.SKIPPED + test + ": "));
+    }
+
     /** Returns the lines of the log. Tests may print bytes that are not UTF-8. */
     List<String> logLines() {
         try {

@@ -6,6 +6,8 @@ package io.mortise.runner;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
+import io.mortise.runner.ClassResult.Failure;
+
 import java.io.PrintStream;
 import java.util.Comparator;
 import java.util.List;
@@ -13,42 +15,54 @@ import java.util.Locale;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Prints the slowest classes, the reasons for skipped tests, the failures and the totals. */
+/**
+ * Prints the slowest classes, the reasons for skipped tests and the details of the failures. It
+ * ends with one line for each failed or flaky test and the totals, because some CI systems keep
+ * only the end of the output.
+ */
 final class Summary {
     private static final int SLOWEST_CLASSES = 30;
     private static final int MAX_LINES_PER_FAILURE = 40;
     private static final int MAX_LINES_PER_PROCESS = 150;
     private static final int MAX_STACK_FRAMES = 8;
-    private static final int MAX_LINE_LENGTH = 300;
     private static final Pattern NEXT_EVENT =
             Pattern.compile(TestJvm.FAILED + "|" + TestJvm.RUNNING + "|Passed in ");
 
-    private final List<JobResult> jobs;
+    private final RunResult run;
     private final List<ClassResult> classes;
     private final PrintStream out;
 
-    Summary(List<JobResult> jobs, PrintStream out) {
-        this.jobs = jobs;
-        this.classes = jobs.stream().flatMap(job -> job.classes().stream()).toList();
+    Summary(RunResult run, PrintStream out) {
+        this.run = run;
+        this.classes = run.finalResults();
         this.out = out;
     }
 
     void print() {
-        printSlowest();
-        printSkipped();
-        jobs.stream().filter(job -> !job.succeeded()).forEach(this::printFailures);
-        printFailedNames();
-        if (classes.isEmpty() && jobs.stream().allMatch(JobResult::succeeded)) {
+        if (classes.isEmpty() && run.succeeded()) {
             return; // Only static checks ran.
         }
-        long failedProcesses = jobs.stream().filter(it -> !it.processFailure().isEmpty()).count();
+        printSlowest();
+        printSkipped();
+        run.jobsAndReruns().stream().filter(job -> !job.succeeded()).forEach(this::printFailures);
+        out.println();
+        List<Failure> flaky =
+                run.firstResults().stream()
+                        .filter(run::isFlaky)
+                        .flatMap(it -> it.failures().stream())
+                        .toList();
+        flaky.forEach(it -> out.println("FLAKY " + it.test() + ": " + it.cause()));
+        List<String> failed = Stream.concat(failedTests(), failedProcesses()).toList();
+        failed.forEach(it -> out.println(TestJvm.FAILED + it));
         out.printf(
                 Locale.ROOT,
-                "%n%d passed, %d failed, %d skipped%n",
+                "%d passed, %d failed, %d skipped%s%n",
                 sum(ClassResult::passed),
-                sum(ClassResult::failed) + failedProcesses,
-                sum(ClassResult::skipped));
+                failed.size(),
+                sum(ClassResult::skipped),
+                flaky.isEmpty() ? "" : ", " + flaky.size() + " flaky");
     }
 
     private int sum(ToIntFunction<ClassResult> count) {
@@ -61,6 +75,7 @@ final class Summary {
         }
         out.printf("%nThe slowest classes:%n%8s %8s %6s%n", "wall s", "CPU s", "tests");
         classes.stream()
+                .filter(it -> it.passed() + it.failed() > 0)
                 .sorted(Comparator.comparingLong(ClassResult::wallMillis).reversed())
                 .limit(SLOWEST_CLASSES)
                 .forEach(
@@ -79,7 +94,7 @@ final class Summary {
             return;
         }
         out.printf("%nSkipped tests, by reason:%n");
-        jobs.stream()
+        run.jobs().stream()
                 .flatMap(job -> job.logLines().stream())
                 .filter(line -> line.startsWith(TestJvm.SKIPPED))
                 .map(line -> line.substring(line.indexOf(": ") + 2))
@@ -88,37 +103,41 @@ final class Summary {
                 .forEach((reason, count) -> out.printf("%8d  %s%n", count, reason));
     }
 
-    /**
-     * Names all failures again at the end, which is all that some CI systems keep of the output.
-     */
-    private void printFailedNames() {
-        for (JobResult job : jobs) {
-            List<String> lines = job.logLines();
-            for (int i = 0; i < lines.size(); i++) {
-                if (lines.get(i).startsWith(TestJvm.FAILED)) {
-                    String text = String.join(" ", lines.subList(i, Math.min(i + 3, lines.size())));
-                    out.printf(
-                            "%n%s%n", text.substring(0, Math.min(text.length(), MAX_LINE_LENGTH)));
-                }
-            }
-            if (!job.processFailure().isEmpty()) {
-                out.printf("%n%s: %s%n", job.name(), job.processFailure());
-                printLastPosition(lines);
-            }
-        }
+    private Stream<String> failedTests() {
+        return classes.stream()
+                .flatMap(it -> Stream.concat(it.failures().stream(), newFailuresOfRerun(it)))
+                .map(it -> it.test() + ": " + it.cause());
     }
 
-    /** Prints the last class that began, and the main thread's stack if the log has a dump. */
-    private void printLastPosition(List<String> lines) {
-        lines.reversed().stream()
+    /** Returns the tests of a class that failed only in its second run. */
+    private Stream<Failure> newFailuresOfRerun(ClassResult first) {
+        List<String> known = first.failures().stream().map(Failure::test).toList();
+        return run.secondResults(first).stream()
+                .flatMap(it -> it.failures().stream())
+                .filter(it -> !known.contains(it.test()));
+    }
+
+    private Stream<String> failedProcesses() {
+        return run.jobsAndReruns().stream()
+                .filter(job -> !job.processFailure().isEmpty())
+                .map(job -> job.name() + ": " + job.processFailure() + lastClass(job));
+    }
+
+    private static String lastClass(JobResult job) {
+        return job.logLines().reversed().stream()
                 .filter(line -> line.startsWith(TestJvm.RUNNING))
                 .findFirst()
-                .ifPresent(out::println);
+                .map(line -> ", in " + line.substring(TestJvm.RUNNING.length()))
+                .orElse("");
+    }
+
+    /** Prints the main thread's stack if the log has a thread dump. */
+    private void printMainThread(List<String> lines) {
         lines.stream()
                 .dropWhile(line -> !line.startsWith("\"main\" "))
                 .takeWhile(line -> !line.isEmpty())
-                .filter(line -> line.startsWith("\tat io.mortise."))
-                .limit(MAX_STACK_FRAMES)
+                .filter(line -> line.startsWith("\"") || line.startsWith("\tat io.mortise."))
+                .limit(1 + MAX_STACK_FRAMES)
                 .forEach(out::println);
     }
 
@@ -127,7 +146,7 @@ final class Summary {
         List<String> lines = job.logLines();
         for (int i = 0; i < lines.size(); i++) {
             if (lines.get(i).startsWith(TestJvm.FAILED)) {
-                out.println(lines.get(i));
+                out.println("Failure of " + lines.get(i).substring(TestJvm.FAILED.length()));
                 printBothEnds(
                         lines.subList(i + 1, lines.size()).stream()
                                 .takeWhile(line -> !NEXT_EVENT.matcher(line).lookingAt())
@@ -138,6 +157,7 @@ final class Summary {
         if (!job.processFailure().isEmpty()) {
             lines.subList(Math.max(0, lines.size() - MAX_LINES_PER_PROCESS), lines.size())
                     .forEach(out::println);
+            printMainThread(lines);
         }
     }
 

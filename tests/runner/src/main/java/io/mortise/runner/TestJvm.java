@@ -3,10 +3,12 @@
 
 package io.mortise.runner;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherSession;
@@ -21,12 +23,14 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The main class of a test JVM. It runs test classes one after the other and appends a {@link
- * ClassResult} for each to a file. Arguments: that file, then the class names.
+ * ClassResult} for each to a file. Arguments: that file, a JUnit tag expression, then the class
+ * names.
  */
 public final class TestJvm {
     /** Begins the line of the log that names the next test class. */
@@ -48,8 +52,8 @@ public final class TestJvm {
         // One session, so that the classes can share servers.
         try (LauncherSession session = LauncherFactory.openSession()) {
             Launcher launcher = session.getLauncher();
-            for (String name : List.of(arguments).subList(1, arguments.length)) {
-                append(Path.of(arguments[0]), run(launcher, name));
+            for (String name : List.of(arguments).subList(2, arguments.length)) {
+                append(Path.of(arguments[0]), run(launcher, name, arguments[1]));
             }
         } catch (RuntimeException | Error e) {
             status = 1;
@@ -61,13 +65,11 @@ public final class TestJvm {
         }
     }
 
-    private static ClassResult run(Launcher launcher, String name) {
+    private static ClassResult run(Launcher launcher, String name, String tagExpression) {
         var request =
                 LauncherDiscoveryRequestBuilder.request()
-                        .selectors(DiscoverySelectors.selectClass(name));
-        if (!Boolean.getBoolean("mortise.deep")) {
-            request.filters(TagFilter.excludeTags("deep"));
-        }
+                        .selectors(DiscoverySelectors.selectClass(name))
+                        .filters(TagFilter.includeTags(tagExpression));
         LOG.println(RUNNING + name);
         var counter = new Counter(name);
         long startNanos = System.nanoTime();
@@ -81,7 +83,8 @@ public final class TestJvm {
 
     private static void append(Path file, ClassResult result) {
         try {
-            Files.writeString(file, result.toLine() + "\n", CREATE, APPEND);
+            // Files.writeString would refuse an unpaired surrogate in a failure's message.
+            Files.write(file, (result.toLine() + "\n").getBytes(UTF_8), CREATE, APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -90,10 +93,12 @@ public final class TestJvm {
     /** Counts the tests of one class. A container that fails or is skipped counts as one test. */
     private static final class Counter implements TestExecutionListener {
         private static final long SLOW_TEST_MILLIS = 1_000;
+        private static final int MAX_TEXT_LENGTH = 300;
+        private static final TestTag NO_RERUN = TestTag.create("no-rerun");
 
         private final String className;
+        private final List<ClassResult.Failure> failures = new ArrayList<>();
         private int passed;
-        private int failed;
         private int skipped;
         private long testStartNanos;
 
@@ -126,7 +131,14 @@ public final class TestJvm {
                         executionSkipped(
                                 test, result.getThrowable().map(Throwable::getMessage).orElse(""));
                 case FAILED -> {
-                    failed++;
+                    failures.add(
+                            new ClassResult.Failure(
+                                    describe(test),
+                                    oneLine(
+                                            result.getThrowable()
+                                                    .map(Throwable::toString)
+                                                    .orElse("")),
+                                    !test.getTags().contains(NO_RERUN)));
                     LOG.println(FAILED + describe(test));
                     result.getThrowable().ifPresent(cause -> cause.printStackTrace(LOG));
                 }
@@ -141,11 +153,17 @@ public final class TestJvm {
         }
 
         private String describe(TestIdentifier test) {
-            return className + " " + test.getLegacyReportingName();
+            return className + " " + oneLine(test.getLegacyReportingName());
+        }
+
+        private static String oneLine(String text) {
+            String line = text.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
+            return line.substring(0, Math.min(line.length(), MAX_TEXT_LENGTH));
         }
 
         synchronized ClassResult result(long wallMillis, long cpuMillis) {
-            return new ClassResult(className, passed, failed, skipped, wallMillis, cpuMillis);
+            return new ClassResult(
+                    className, passed, skipped, wallMillis, cpuMillis, List.copyOf(failures));
         }
     }
 }

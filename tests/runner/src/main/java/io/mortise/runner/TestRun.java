@@ -3,31 +3,38 @@
 
 package io.mortise.runner;
 
+import io.mortise.runner.RunOptions.Tier;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The entry point that {@code ./mortise test} calls after the build. Arguments: the root of the
  * source tree, then one of
  *
  * <ul>
- *   <li>{@code all}
+ *   <li>{@code all}: the default run, unless an option selects other tests
  *   <li>{@code named NAME...}: see {@link Selection#named}
  *   <li>{@code changed FILE...}: see {@link Selection#changed}
  *   <li>{@code checks MODULE...}: only the static checks, after Maven has run the tests
  * </ul>
  *
- * <p>The system property {@code mortise.deep} includes the deep tests, and {@code mortise.jobs}
- * sets the maximum number of parallel jobs.
+ * <p>The system properties {@code mortise.system}, {@code mortise.deep}, {@code mortise.strict} and
+ * {@code mortise.jobs} carry the options of the same names.
  */
 public final class TestRun {
     private static final Duration JOB_TIME_LIMIT = Duration.ofMinutes(25);
     private static final Duration DEEP_JOB_TIME_LIMIT = Duration.ofHours(6);
+
+    /** More failed classes than this indicate a common cause, so none of them runs again. */
+    private static final int MAX_FAILED_CLASSES_FOR_RERUN = 3;
 
     private TestRun() {}
 
@@ -42,7 +49,22 @@ public final class TestRun {
             System.exit(2);
             return;
         }
-        System.exit(run(root, selection, Boolean.getBoolean("mortise.deep"), System.out) ? 0 : 1);
+        var options =
+                new RunOptions(
+                        tier(arguments[1]),
+                        Boolean.getBoolean("mortise.deep"),
+                        Boolean.getBoolean("mortise.strict"));
+        if (options.tier() == Tier.SYSTEM) {
+            selection = new Selection(List.of(), selection.tests()); // No static checks.
+        }
+        System.exit(run(root, selection, options, System.out) ? 0 : 1);
+    }
+
+    private static Tier tier(String mode) {
+        if (Boolean.getBoolean("mortise.system")) {
+            return Tier.SYSTEM;
+        }
+        return mode.equals("all") ? Tier.DEFAULT : Tier.BOTH;
     }
 
     private static Selection select(Path root, String mode, List<String> names) {
@@ -60,30 +82,50 @@ public final class TestRun {
     }
 
     /** Returns true if all checks and tests passed. */
-    static boolean run(Path root, Selection selection, boolean deep, PrintStream out)
+    static boolean run(Path root, Selection selection, RunOptions options, PrintStream out)
             throws IOException, InterruptedException {
         Path reports = emptyFolder(root.resolve("target/test-reports"));
-        List<Job> jobs = new JobPlanner(root, reports, deep).plan(selection);
+        var planner = new JobPlanner(root, reports, options);
         int maxJobs = Integer.getInteger("mortise.jobs", JobPool.defaultMaxJobs());
         out.printf(
-                "Checking %d modules and running %d test classes, up to %d jobs at a time. Logs:"
-                        + " %s%n",
-                selection.checked().size(), selection.tests().size(), maxJobs, reports);
-        Duration timeLimit = deep ? DEEP_JOB_TIME_LIMIT : JOB_TIME_LIMIT;
-        List<JobResult> results = new JobPool(reports, maxJobs, timeLimit, out).run(jobs);
-        new Summary(results, out).print();
-        if (!results.stream().allMatch(JobResult::succeeded)) {
+                "Checking %d modules and running the tests tagged '%s', up to %d jobs at a time."
+                        + " Logs: %s%n",
+                selection.checked().size(), options.tagExpression(), maxJobs, reports);
+        Duration timeLimit = options.deep() ? DEEP_JOB_TIME_LIMIT : JOB_TIME_LIMIT;
+        List<JobResult> jobs =
+                new JobPool(reports, maxJobs, timeLimit, out).run(planner.plan(selection));
+        Map<ClassResult, JobResult> reruns = new LinkedHashMap<>();
+        if (!options.strict() && failedClasses(jobs) <= MAX_FAILED_CLASSES_FOR_RERUN) {
+            for (JobResult job : jobs) {
+                for (ClassResult failed : job.classesToRerun()) {
+                    Job rerun = planner.rerun(selection, job.name(), failed.name());
+                    var pool = new JobPool(reports, 1, timeLimit, out);
+                    reruns.put(failed, pool.run(List.of(rerun)).getFirst());
+                }
+            }
+        }
+        var result = new RunResult(jobs, reruns);
+        new Summary(result, out).print();
+        if (!result.succeeded()) {
             return false;
         }
         boolean noTestRan =
-                results.stream()
-                        .flatMap(job -> job.classes().stream())
-                        .allMatch(it -> it.passed() + it.skipped() == 0);
+                result.finalResults().stream().allMatch(it -> it.passed() + it.skipped() == 0);
         if (noTestRan && !selection.tests().isEmpty()) {
             out.println("No test ran. If the selected tests are deep tests, add --deep.");
+            if (options.tier() == Tier.SYSTEM) {
+                out.println("If they are not system tests, omit --system.");
+            }
             return false;
         }
         return true;
+    }
+
+    private static long failedClasses(List<JobResult> jobs) {
+        return jobs.stream()
+                .flatMap(job -> job.classes().stream())
+                .filter(it -> it.failed() > 0)
+                .count();
     }
 
     private static Path emptyFolder(Path folder) throws IOException {

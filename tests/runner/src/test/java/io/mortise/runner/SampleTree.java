@@ -64,12 +64,17 @@ final class SampleTree {
 
     /** Writes and compiles a test class of the package {@code sample}. */
     void compiledTest(String module, String name, String members) throws IOException {
+        compiledTest(module, "", name, members);
+    }
+
+    void compiledTest(String module, String annotations, String name, String members)
+            throws IOException {
         Path source =
                 test(
                         module,
                         "sample." + name,
-                        "package sample; import org.junit.jupiter.api.*; class %s { %s }"
-                                .formatted(name, members));
+                        "package sample; import org.junit.jupiter.api.*; %s class %s { %s }"
+                                .formatted(annotations, name, members));
         String classes = root.resolve(module + "/target/test-classes").toString();
         int status =
                 ToolProvider.getSystemJavaCompiler()

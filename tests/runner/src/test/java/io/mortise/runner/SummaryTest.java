@@ -16,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 final class SummaryTest {
     @Test
@@ -36,14 +37,15 @@ final class SummaryTest {
         var output = new ByteArrayOutputStream();
         var job = new JobResult("job", "killed after 25 minutes", log, List.of());
 
-        new Summary(List.of(job), new PrintStream(output, true, UTF_8)).print();
+        new Summary(new RunResult(List.of(job), Map.of()), new PrintStream(output, true, UTF_8))
+                .print();
 
         assertThat(output.toString(UTF_8).lines())
                 .endsWith(
-                        "job: killed after 25 minutes",
-                        "Running io.mortise.HangingTest",
+                        "\"main\" #3 [71] prio=5 waiting on condition",
                         "\tat io.mortise.HangingTest.waits(HangingTest.java:7)",
                         "",
+                        "FAILED job: killed after 25 minutes, in io.mortise.HangingTest",
                         "0 passed, 1 failed, 0 skipped");
     }
 }

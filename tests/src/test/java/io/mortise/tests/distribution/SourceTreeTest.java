@@ -103,6 +103,48 @@ final class SourceTreeTest {
         assertThat(mortise("start")).last().isEqualTo(given("9.1"));
     }
 
+    /** Runs {@code .ci/run} with a test command that writes a report and exits with this code. */
+    private int ci(int exitCode) throws IOException, InterruptedException {
+        write(
+                ".ci/test",
+                """
+                mkdir -p target/test-reports
+                echo "$@" > target/test-reports/job.log
+                exit %d
+                """
+                        .formatted(exitCode));
+        var command = new ProcessBuilder("bash", ".ci/run", "--strict").directory(tree.toFile());
+        command.environment().put("XDG_CACHE_HOME", tree.resolve("user cache").toString());
+        return command.start().waitFor();
+    }
+
+    @Test
+    void ciKeepsTheReportsOfTheLastTenRuns() throws Exception {
+        copy(".ci/run");
+        String archive = "user cache/mortise/test-reports";
+        for (int i = 0; i < 10; i++) {
+            write(archive + "/20000101T00000" + i + "Z-1/job.log", "run " + i);
+        }
+
+        assertThat(ci(7)).isEqualTo(7);
+
+        try (var runs = Files.list(tree.resolve(archive))) {
+            List<Path> logs = runs.sorted().map(run -> run.resolve("job.log")).toList();
+            assertThat(logs).hasSize(10);
+            assertThat(logs.getFirst()).hasContent("run 1");
+            assertThat(logs.getLast()).hasContent("--clean --strict");
+        }
+    }
+
+    @Test
+    void ciKeepsTheExitCodeIfTheReportsCannotBeCopied() throws Exception {
+        copy(".ci/run");
+        write("user cache", "not a folder");
+
+        assertThat(ci(0)).isZero();
+        assertThat(ci(7)).isEqualTo(7);
+    }
+
     @Test
     void aBuildWithoutNodeSaysWhatToInstall() throws Exception {
         Files.delete(tree.resolve("distribution/target/built"));

@@ -35,8 +35,8 @@ import java.util.List;
 @Tag("system")
 class StrangersPluginsTest {
     /**
-     * The default run omits the authenticator and the storage engine. They use stable packages of
-     * the SPI, and {@link OlderPluginsTest} installs and uses those of each release.
+     * Only a deep run includes the authenticator and the storage engine. They use stable packages
+     * of the SPI, and {@link OlderPluginsTest} installs and uses those of each release.
      */
     private static final boolean ALL_KINDS =
             Boolean.getBoolean("mortise.deep")

@@ -93,8 +93,8 @@ class OlderDataTest {
     }
 
     /**
-     * Returns true if the broker is restarted on what it made of a release's data. The default run
-     * does that for the latest release, whose fixture has the most features.
+     * Returns true if the broker is restarted on what it made of a release's data. Unless the run
+     * is deep, that happens only for the latest release, whose fixture has the most features.
      */
     private static boolean restarts(String release) throws IOException {
         return DEEP

@@ -96,6 +96,22 @@ class IcebergSinkKitTest extends SinkConnectorTck {
     }
 
     @Override
+    protected Savepoints savepoints() {
+        return () -> {
+            String where = " WHERE table_namespace || '.' || table_name = '" + table + "'";
+            String location =
+                    postgres.rows("SELECT metadata_location FROM iceberg_tables" + where)
+                            .getFirst();
+            return () ->
+                    postgres.execute(
+                            "UPDATE iceberg_tables SET metadata_location = '"
+                                    + location
+                                    + "'"
+                                    + where);
+        };
+    }
+
+    @Override
     protected void away() throws Exception {
         postgres.stop();
     }

@@ -97,6 +97,14 @@ class KafkaSinkTest extends SinkConnectorTck {
     }
 
     @Override
+    protected Savepoints savepoints() {
+        return () -> {
+            var copy = kafka.copyData();
+            return () -> kafka.restartFrom(copy);
+        };
+    }
+
+    @Override
     protected void away() throws Exception {
         kafka.pause();
     }

@@ -3,6 +3,7 @@
 package io.mortise.connector.redis;
 
 import io.mortise.connector.testing.ConnectorBroker;
+import io.mortise.connector.testing.FolderCopy;
 import io.mortise.connector.testing.ServerProcess;
 import io.mortise.connector.testing.TestTools;
 import io.mortise.spi.testing.FreePorts;
@@ -72,6 +73,10 @@ final class RedisServer implements AutoCloseable {
             case List<?> list -> list.stream().map(RedisServer::text).toList();
             default -> answer;
         };
+    }
+
+    FolderCopy copyData() throws IOException, InterruptedException {
+        return new FolderCopy(folder.resolve("appendonlydir"));
     }
 
     void kill() throws InterruptedException {

@@ -63,6 +63,18 @@ class RedisSinkTest extends SinkConnectorTck {
     }
 
     @Override
+    protected Savepoints savepoints() {
+        return () -> {
+            var copy = server.copyData();
+            return () -> {
+                server.kill();
+                copy.restore();
+                server.restart();
+            };
+        };
+    }
+
+    @Override
     protected void away() throws Exception {
         server.kill();
     }

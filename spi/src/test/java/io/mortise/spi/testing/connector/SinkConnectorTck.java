@@ -89,6 +89,29 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         return null;
     }
 
+    /** Saves the state of the external system, so that the kit can make it lose later commits. */
+    public interface Savepoints {
+        /** Saves the current records and positions. */
+        Savepoint create() throws Exception;
+    }
+
+    /** A saved state of the external system. */
+    public interface Savepoint {
+        /**
+         * Returns the external system to this state, as a crash or failover can, and leaves it
+         * available. The test is stricter if connections stay open.
+         */
+        void rollBack() throws Exception;
+    }
+
+    /**
+     * Returns the means to undo commits, for a sink that stores its positions in the external
+     * system. The default is null, which disables that test.
+     */
+    protected @Nullable Savepoints savepoints() {
+        return null;
+    }
+
     @Override
     final SinkHarness harness(Map<String, String> settings) {
         var harness = new SinkHarness(connector(), name(), settings, topic());
@@ -246,6 +269,30 @@ public abstract class SinkConnectorTck extends ConnectorTck {
         }
         if (behind == CrashPoint.COMMIT) {
             run.commit();
+        }
+    }
+
+    /** A running task must not move a position past records that the external system has lost. */
+    @TestFactory
+    final Stream<DynamicTest> rewritesACommitThatTheTargetLost() {
+        return Stream.ofNullable(savepoints())
+                .map(it -> DynamicTest.dynamicTest("last commit", () -> loseLastCommit(it)));
+    }
+
+    private void loseLastCommit(Savepoints savepoints) throws Exception {
+        try (SinkHarness harness = harness(settings());
+                SinkRun run = harness.task()) {
+            append(harness, 0, FEW);
+            run.finish();
+            assertArrivedOnce(range(0, FEW));
+            Savepoint savepoint = savepoints.create();
+            append(harness, FEW, 2 * FEW);
+            run.finish();
+            savepoint.rollBack();
+            assertThat(arrivedOfThisTest()).as("records after rollBack()").isEqualTo(range(0, FEW));
+            append(harness, 2 * FEW, 3 * FEW);
+            run.finish();
+            assertGuaranteed(range(0, 3 * FEW));
         }
     }
 

@@ -16,6 +16,7 @@ enum ConnectorDefect {
     FORGETS_POSITIONS("goesOnWhereItWas"),
 
     IGNORES_EPOCHS("refusesAnEarlierTask"),
+    IGNORES_LOST_COMMITS("rewritesACommitThatTheTargetLost"),
     MOVES_NOTHING("movesPositionsThatItKeeps"),
     DROPS_WHAT_IS_BEFORE("stopsAtARecordThatDoesNotFit"),
     HIDES_REJECTIONS("goesOnBehindARecordThatDoesNotFit"),

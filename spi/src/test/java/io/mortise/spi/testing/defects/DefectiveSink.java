@@ -55,6 +55,7 @@ final class DefectiveSink extends DefectiveConnector implements SinkConnector {
         private final boolean tolerant;
         private final List<Long> rows = new ArrayList<>();
         private final Map<SinkPartition, Long> behind = new HashMap<>();
+        private int rollbacksAtStart;
 
         Task(TaskContext context) {
             this.context = context;
@@ -69,6 +70,7 @@ final class DefectiveSink extends DefectiveConnector implements SinkConnector {
         @Override
         public Map<SinkPartition, Long> start(List<SinkPartition> partitions) throws Exception {
             begin(context);
+            rollbacksAtStart = system.rollbacks();
             try {
                 var kept = system.begin(context.connector(), epoch());
                 return has(ConnectorDefect.FORGETS_POSITIONS) ? Map.of() : kept;
@@ -122,6 +124,10 @@ final class DefectiveSink extends DefectiveConnector implements SinkConnector {
         }
 
         private void write() throws Exception {
+            if (system.rollbacks() != rollbacksAtStart
+                    && !has(ConnectorDefect.IGNORES_LOST_COMMITS)) {
+                throw new RetriableException("the external system has lost commits", null);
+            }
             try {
                 system.write(context.connector(), epoch(), rows, behind);
                 rows.clear();

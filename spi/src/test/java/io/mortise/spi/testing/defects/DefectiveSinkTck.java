@@ -5,6 +5,8 @@ package io.mortise.spi.testing.defects;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -26,6 +28,11 @@ class DefectiveSinkTck extends SinkConnectorTck {
     @Override
     protected Collection<Long> arrived() {
         return system.rows();
+    }
+
+    @Override
+    protected @Nullable Savepoints savepoints() {
+        return settings().containsKey("gather") ? null : system::savepoint;
     }
 
     @Override

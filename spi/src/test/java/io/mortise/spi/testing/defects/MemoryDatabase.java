@@ -4,6 +4,7 @@ package io.mortise.spi.testing.defects;
 
 import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
+import io.mortise.spi.testing.connector.SinkConnectorTck.Savepoint;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ final class MemoryDatabase {
     private final Map<String, Map<SinkPartition, Long>> positions = new HashMap<>();
     private final Map<String, Long> epochs = new HashMap<>();
     private boolean away;
+    private int rollbacks;
 
     synchronized void away(boolean holds) {
         away = holds;
@@ -64,5 +66,23 @@ final class MemoryDatabase {
         check(connector, epoch);
         rows.addAll(numbers);
         positions.computeIfAbsent(connector, key -> new HashMap<>()).putAll(behind);
+    }
+
+    synchronized Savepoint savepoint() {
+        int rowCount = rows.size();
+        Map<String, Map<SinkPartition, Long>> saved = new HashMap<>();
+        positions.forEach((connector, next) -> saved.put(connector, new HashMap<>(next)));
+        return () -> {
+            synchronized (this) {
+                rows.subList(rowCount, rows.size()).clear();
+                positions.clear();
+                positions.putAll(saved);
+                rollbacks++;
+            }
+        };
+    }
+
+    synchronized int rollbacks() {
+        return rollbacks;
     }
 }

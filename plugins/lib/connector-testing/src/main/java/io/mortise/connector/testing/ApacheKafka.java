@@ -68,6 +68,24 @@ public final class ApacheKafka implements AutoCloseable {
         signal("-CONT");
     }
 
+    /** Copies the data as a crash at this moment would leave it. */
+    public FolderCopy copyData() throws IOException, InterruptedException {
+        pause();
+        try {
+            return new FolderCopy(folder.resolve("data"));
+        } finally {
+            resume();
+        }
+    }
+
+    /** Kills Kafka, and starts it with an earlier copy of its data. */
+    public void restartFrom(FolderCopy copy) throws IOException, InterruptedException {
+        signal("-KILL");
+        run(script("stop", folder.toString()));
+        copy.restore();
+        run(script("restart", libraries().toString(), folder.toString(), Integer.toString(port)));
+    }
+
     private void signal(String which) throws IOException, InterruptedException {
         String pid = Files.readString(folder.resolve("pid")).strip();
         run(new ProcessBuilder("kill", which, pid));

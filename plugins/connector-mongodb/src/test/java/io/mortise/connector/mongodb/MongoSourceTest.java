@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.mongodb.MongoNamespace;
 import com.mongodb.client.model.ChangeStreamPreAndPostImagesOptions;
 import com.mongodb.client.model.CreateCollectionOptions;
 
@@ -298,6 +299,72 @@ class MongoSourceTest {
                     .containsExactly("insert", "drop", "invalidate", "insert");
             assertThat(harness.records())
                     .allSatisfy(it -> assertThat(it.topic()).isEqualTo("shop." + name));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drop", "rename", "dropDatabase"})
+    void continuesAfterAnInvalidationThatThePipelineHides(String operation) throws Exception {
+        var database = server.client().getDatabase(name);
+        var collection = database.getCollection(name);
+        try (SourceHarness harness =
+                        harness(
+                                "database",
+                                name,
+                                "pipeline",
+                                "[{$match: {operationType: 'insert'}}]");
+                SourceRun run = harness.task()) {
+            begin(run);
+            for (int id = 1; id <= 4; id++) {
+                int count = id;
+                collection.insertOne(new Document("_id", id));
+                switch (operation) {
+                    case "drop" -> collection.drop();
+                    case "rename" ->
+                            collection.renameCollection(new MongoNamespace(name, "old" + id));
+                    default -> database.drop();
+                }
+                run.bring(records -> records.size() >= count);
+                if (id >= 2) {
+                    run.stop();
+                }
+            }
+            assertThat(values(harness))
+                    .extracting(it -> it.getDocument("documentKey").getInt32("_id").getValue())
+                    .containsExactly(1, 2, 3, 4);
+        }
+    }
+
+    @Test
+    void anUpdateWithoutAPostImageIsRejected() throws Exception {
+        List<SourceRecord> delivered;
+        try (SourceHarness harness =
+                        harness(
+                                "publish.full.document.only",
+                                "true",
+                                "change.stream.full.document",
+                                "whenAvailable");
+                SourceRun run = harness.task()) {
+            begin(run);
+            server.collection(name).insertOne(BsonDocument.parse("{_id: 1, a: 1}"));
+            server.collection(name)
+                    .updateOne(Document.parse("{_id: 1}"), Document.parse("{$set: {a: 2}}"));
+            assertThatThrownBy(() -> run.bring(records -> records.size() > 1))
+                    .hasMessageContainingAll("{\"_id\": 1}", "no post-image", "updateLookup");
+            delivered = harness.records();
+        }
+        try (SourceHarness harness =
+                        harness(
+                                "publish.full.document.only",
+                                "true",
+                                "change.stream.full.document",
+                                "updateLookup");
+                SourceRun run = harness.task()) {
+            run.commit(delivered);
+            run.bring(records -> records.size() > 1);
+            assertThat(values(harness))
+                    .extracting(it -> it.getInt32("a").getValue())
+                    .containsExactly(1, 2);
         }
     }
 

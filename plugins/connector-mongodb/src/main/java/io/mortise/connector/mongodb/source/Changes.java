@@ -126,6 +126,10 @@ final class Changes implements AutoCloseable {
         if (event == null) {
             BsonDocument reached = open.getResumeToken();
             token = reached == null ? token : reached;
+            if (open.getServerCursor() == null) {
+                // The server has ended the stream, and the pipeline hid the invalidate event.
+                close();
+            }
             return null;
         }
         if (event.containsKey("splitEvent")) {

@@ -4,6 +4,8 @@ package io.mortise.connector.mongodb.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.mongodb.client.model.changestream.FullDocument;
+
 import io.mortise.mapping.bson.DocumentTypes;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SourcePosition;
@@ -40,6 +42,7 @@ final class EventMapper {
 
     private final Settings settings;
     private final boolean documentOnly;
+    private final boolean needsPostImages;
     private final Function<BsonDocument, String> json;
     private final boolean relaxed;
 
@@ -47,6 +50,7 @@ final class EventMapper {
         this.settings = settings;
         this.relaxed = settings.text(SourceSettings.FORMAT).equals("relaxed");
         this.documentOnly = settings.flag(SourceSettings.DOCUMENT_ONLY);
+        this.needsPostImages = SourceSettings.fullDocument(settings) == FullDocument.WHEN_AVAILABLE;
         this.json =
                 switch (settings.text(SourceSettings.FORMAT)) {
                     case "extended" -> it -> it.toJson(CANONICAL);
@@ -82,22 +86,30 @@ final class EventMapper {
     /** Returns the record for an event, or null if the event is skipped. */
     @Nullable Mapped map(BsonDocument event, SourcePosition position) {
         BsonDocument content = null;
+        String fault = null;
         if (!documentOnly) {
             content = event;
         } else if (event.get("fullDocument") instanceof BsonDocument document) {
             content = document;
+        } else if (needsPostImages && new BsonString("update").equals(event.get("operationType"))) {
+            content = event; // for the dead letter
+            fault =
+                    "was updated, but MongoDB has no post-image of it. Enable"
+                        + " changeStreamPreAndPostImages on the collection for future updates, and"
+                        + " set change.stream.full.document to updateLookup to read this one";
         } else if (!new BsonString("delete").equals(event.get("operationType"))) {
             return null; // the updated document was deleted since, or the event has no document
         }
         byte[] value = null;
         List<Header> headers = List.of();
-        boolean exact = true;
         if (content != null) {
             var types = new DocumentTypes(content, documentOnly ? removedFields(event) : List.of());
             headers = types.headers();
             String text =
                     relaxed && !types.complete() ? content.toJson(CANONICAL) : json.apply(content);
-            exact = text.indexOf(REPLACEMENT_CHARACTER) < 0 || decodesExactly(content);
+            if (text.indexOf(REPLACEMENT_CHARACTER) >= 0 && !decodesExactly(content)) {
+                fault = "has text that is not valid UTF-8";
+            }
             value = text.getBytes(UTF_8);
         }
         var record =
@@ -105,13 +117,14 @@ final class EventMapper {
                         topic(event), -1, timestamp(event), key(event), value, headers, position);
         return new Mapped(
                 record,
-                exact
+                fault == null
                         ? null
                         : "the document "
                                 + event.get("documentKey")
                                 + " of "
                                 + event.get("ns")
-                                + " has text that is not valid UTF-8");
+                                + " "
+                                + fault);
     }
 
     /** MongoDB stores invalid UTF-8, and the driver decodes it as the replacement character. */

@@ -11,6 +11,7 @@ import io.mortise.connector.testing.ConnectorBroker;
 import io.mortise.connector.testing.ServerProcess;
 import io.mortise.connector.testing.TestTools;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.connector.SinkConnectorTck.Savepoint;
 
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -19,7 +20,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
@@ -35,7 +38,6 @@ final class MongoServer implements AutoCloseable {
 
     MongoServer(boolean replicated) throws IOException, InterruptedException {
         this.replicated = replicated;
-        Files.createDirectories(folder.resolve("data"));
         process = launch();
         client = MongoClients.create(uri());
         if (replicated) {
@@ -55,6 +57,13 @@ final class MongoServer implements AutoCloseable {
     }
 
     private ServerProcess launch() throws IOException, InterruptedException {
+        return launch(folder, port, replicated);
+    }
+
+    /** Starts a mongod without initiating its replica set. */
+    static ServerProcess launch(Path folder, int port, boolean replicated)
+            throws IOException, InterruptedException {
+        Files.createDirectories(folder.resolve("data"));
         List<String> command = new ArrayList<>();
         command.add(TestTools.program("mongod", "mongodb").toString());
         command.addAll(List.of("--port", Integer.toString(port), "--bind_ip", "127.0.0.1"));
@@ -105,6 +114,20 @@ final class MongoServer implements AutoCloseable {
                 .sort(new Document("_id", 1))
                 .forEach(document -> found.add(document.toJson()));
         return found;
+    }
+
+    /** Saves the documents of collections that are not empty. */
+    Savepoint savepoint(String... collections) {
+        Map<String, List<BsonDocument>> saved = new HashMap<>();
+        for (String name : collections) {
+            saved.put(name, collection(name).find().into(new ArrayList<>()));
+        }
+        return () ->
+                saved.forEach(
+                        (name, documents) -> {
+                            collection(name).deleteMany(new BsonDocument());
+                            collection(name).insertMany(documents);
+                        });
     }
 
     /** As after a power failure of its machine. */

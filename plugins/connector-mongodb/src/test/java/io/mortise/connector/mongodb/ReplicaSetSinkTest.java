@@ -58,6 +58,11 @@ class ReplicaSetSinkTest extends SinkConnectorTck {
     }
 
     @Override
+    protected Savepoints savepoints() {
+        return () -> server.savepoint(topic(), "mortise_offsets");
+    }
+
+    @Override
     protected void away() throws Exception {
         server.kill();
     }

@@ -55,6 +55,11 @@ class StandaloneSinkTest extends SinkConnectorTck {
     }
 
     @Override
+    protected Savepoints savepoints() {
+        return () -> server.savepoint(topic(), "mortise_offsets");
+    }
+
+    @Override
     protected void away() throws Exception {
         server.kill();
     }

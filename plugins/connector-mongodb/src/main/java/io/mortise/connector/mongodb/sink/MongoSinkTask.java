@@ -161,7 +161,7 @@ final class MongoSinkTask implements SinkTask {
 
     /** Commits the writes. If errors are not tolerated, stops before the first rejected record. */
     private void writeTogether(List<Write> writes, boolean last, Rejections rejections)
-            throws RefusedWriteException, RejectedRecordException {
+            throws RefusedWriteException, RetriableException, RejectedRecordException {
         List<RejectedRecord> rejected = new ArrayList<>();
         Map<SinkPartition, Long> next = new LinkedHashMap<>();
         int passed = 0;
@@ -191,7 +191,7 @@ final class MongoSinkTask implements SinkTask {
             boolean last,
             List<RejectedRecord> rejected,
             Rejections rejections)
-            throws RefusedWriteException {
+            throws RefusedWriteException, RetriableException {
         SinkDatabase open = open();
         var told = new AtomicBoolean(rejected.isEmpty()); // a transaction may be tried again
         open.runInTransaction(
@@ -201,8 +201,9 @@ final class MongoSinkTask implements SinkTask {
                     if (!told.getAndSet(true)) {
                         rejections.add(rejected);
                     }
-                    open.positions.move(session, next);
+                    open.positions.advance(session, next);
                 });
+        open.positions.onCommit(next);
     }
 
     private SinkDatabase open() {
@@ -221,7 +222,7 @@ final class MongoSinkTask implements SinkTask {
     @Override
     public void moveTo(Map<SinkPartition, Long> positions) throws RetriableException {
         try {
-            open().positions.move(null, positions);
+            open().positions.overwrite(positions);
         } catch (MongoException e) {
             throw Failures.translated("cannot change positions", e);
         }

@@ -3,6 +3,7 @@
 package io.mortise.connector.mongodb.sink;
 
 import com.mongodb.MongoBulkWriteException;
+import com.mongodb.bulk.BulkWriteResult;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
@@ -13,6 +14,7 @@ import com.mongodb.client.model.WriteModel;
 import io.mortise.connector.mongodb.client.Failures;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.TaskContext;
 
@@ -33,6 +35,11 @@ import java.util.Map;
  * Stores a sink's next offsets in the collection {@value #COLLECTION} of the target database, with
  * one document for each connector and partition. The document also holds the epoch of the latest
  * task, which fences earlier tasks.
+ *
+ * <p>A crash or failover can roll back the newest commits, and the driver reconnects without
+ * reporting it. So a position advances only from the value that this task last committed. Each
+ * commit also checks a position of the previous commit, which may have been of other partitions. A
+ * rollback removes a suffix of the commits, so a commit succeeds only if all earlier ones exist.
  */
 final class Positions {
     static final String COLLECTION = "mortise_offsets";
@@ -48,6 +55,12 @@ final class Positions {
     private final MongoCollection<BsonDocument> collection;
     private final String connector;
     private final BsonInt64 epoch;
+
+    /** The next offsets that the database must contain. */
+    private final Map<SinkPartition, Long> committed = new HashMap<>();
+
+    /** One partition of this task's previous commit, or null before the first. */
+    private @Nullable SinkPartition lastAdvanced;
 
     Positions(MongoDatabase database, TaskContext context) {
         this.collection = database.getCollection(COLLECTION, BsonDocument.class);
@@ -72,22 +85,23 @@ final class Positions {
             if (session != null) {
                 fields.append(SESSION, session.getServerSession().getIdentifier());
             }
-            claims.add(write(partition, fields));
+            claims.add(update(filter(partition), fields, true));
         }
-        write(null, claims);
-        Map<SinkPartition, Long> next = new HashMap<>();
+        if (!write(null, claims)) {
+            throw fenced();
+        }
         var ofThis = new BsonDocument("_id.connector", new BsonString(connector));
         for (BsonDocument found : collection.find(ofThis)) {
             BsonDocument id = found.getDocument("_id");
             if (found.containsKey(NEXT)) {
-                next.put(
+                committed.put(
                         new SinkPartition(
                                 id.getString("topic").getValue(),
                                 id.getNumber("partition").intValue()),
                         found.getNumber(NEXT).longValue());
             }
         }
-        return next;
+        return Map.copyOf(committed);
     }
 
     /** Returns true if release 0.5.0 or earlier has stored a position of the connector. */
@@ -98,54 +112,121 @@ final class Positions {
         return collection.find(filter).first() != null;
     }
 
-    /**
-     * Stores the next offsets.
-     *
-     * @param session the session of the transaction, or null to write outside a transaction
-     */
-    void move(@Nullable ClientSession session, Map<SinkPartition, Long> next) {
+    /** Stores next offsets outside a transaction, whatever their current values are. */
+    void overwrite(Map<SinkPartition, Long> next) {
         List<WriteModel<BsonDocument>> moves = new ArrayList<>();
         next.forEach(
                 (partition, offset) ->
-                        moves.add(write(partition, new BsonDocument(NEXT, new BsonInt64(offset)))));
-        write(session, moves);
+                        moves.add(update(filter(partition), nextOffset(offset), true)));
+        if (!write(null, moves)) {
+            throw fenced();
+        }
+        committed.putAll(next);
     }
 
     /**
-     * Returns an upsert that fences this task: its filter does not match a document with a later
-     * epoch, so the server attempts an insert and fails with a duplicate key.
+     * Stores the next offsets of a batch. The caller must call {@link #onCommit} after the commit.
+     *
+     * @param session the session of the transaction, or null to write outside a transaction
+     * @throws RetriableException if the database lacks an earlier commit
      */
-    private UpdateOneModel<BsonDocument> write(SinkPartition partition, BsonDocument fields) {
-        var id =
-                new BsonDocument("connector", new BsonString(connector))
-                        .append("topic", new BsonString(partition.topic()))
-                        .append("partition", new BsonInt32(partition.partition()));
-        return new UpdateOneModel<>(
-                new BsonDocument("_id", id).append(EPOCH, new BsonDocument("$lte", epoch)),
-                new BsonDocument("$set", fields.append(EPOCH, epoch))
-                        .append("$setOnInsert", new BsonDocument(VERSION, new BsonInt32(1))),
-                new UpdateOptions().upsert(true));
-    }
-
-    private void write(@Nullable ClientSession session, List<WriteModel<BsonDocument>> writes) {
-        if (writes.isEmpty()) {
+    void advance(@Nullable ClientSession session, Map<SinkPartition, Long> next)
+            throws RetriableException {
+        Map<SinkPartition, Long> checked = new HashMap<>(next);
+        if (lastAdvanced != null) {
+            checked.computeIfAbsent(lastAdvanced, committed::get);
+        }
+        List<WriteModel<BsonDocument>> moves = new ArrayList<>();
+        checked.forEach((partition, offset) -> moves.add(compareAndSet(partition, offset)));
+        if (write(session, moves)) {
             return;
         }
+        if (checked.keySet().stream().anyMatch(this::hasLaterEpoch)) {
+            throw fenced();
+        }
+        throw new RetriableException(
+                COLLECTION
+                        + " does not contain the positions that were last committed, probably"
+                        + " because of a crash or failover of MongoDB; resuming from the stored"
+                        + " positions",
+                null);
+    }
+
+    /** Records that the offsets of {@link #advance} are committed. There must be at least one. */
+    void onCommit(Map<SinkPartition, Long> next) {
+        committed.putAll(next);
+        lastAdvanced = next.keySet().iterator().next();
+    }
+
+    private UpdateOneModel<BsonDocument> compareAndSet(SinkPartition partition, long offset) {
+        Long expected = committed.get(partition);
+        BsonDocument filter = filter(partition);
+        if (expected != null) {
+            filter.append(NEXT, new BsonInt64(expected));
+        }
+        return update(filter, nextOffset(offset), expected == null);
+    }
+
+    private boolean hasLaterEpoch(SinkPartition partition) {
+        var later =
+                new BsonDocument("_id", id(partition))
+                        .append(EPOCH, new BsonDocument("$gt", epoch));
+        return collection.find(later).first() != null;
+    }
+
+    private static BsonDocument nextOffset(long offset) {
+        return new BsonDocument(NEXT, new BsonInt64(offset));
+    }
+
+    private BsonDocument id(SinkPartition partition) {
+        return new BsonDocument("connector", new BsonString(connector))
+                .append("topic", new BsonString(partition.topic()))
+                .append("partition", new BsonInt32(partition.partition()));
+    }
+
+    /** Matches a partition's document unless a later task has claimed it. */
+    private BsonDocument filter(SinkPartition partition) {
+        return new BsonDocument("_id", id(partition))
+                .append(EPOCH, new BsonDocument("$lte", epoch));
+    }
+
+    private UpdateOneModel<BsonDocument> update(
+            BsonDocument filter, BsonDocument fields, boolean upsert) {
+        return new UpdateOneModel<>(
+                filter,
+                new BsonDocument("$set", fields.append(EPOCH, epoch))
+                        .append("$setOnInsert", new BsonDocument(VERSION, new BsonInt32(1))),
+                new UpdateOptions().upsert(upsert));
+    }
+
+    /**
+     * Returns false if a filter did not match its document. For an upsert, the server then attempts
+     * an insert and fails with a duplicate key.
+     */
+    private boolean write(@Nullable ClientSession session, List<WriteModel<BsonDocument>> writes) {
+        if (writes.isEmpty()) {
+            return true;
+        }
         try {
-            if (session == null) {
-                collection.bulkWrite(writes);
-            } else {
-                collection.bulkWrite(session, writes);
-            }
+            BulkWriteResult result =
+                    session == null
+                            ? collection.bulkWrite(writes)
+                            : collection.bulkWrite(session, writes);
+            return !result.wasAcknowledged()
+                    || result.getMatchedCount() + result.getUpserts().size() == writes.size();
         } catch (MongoBulkWriteException e) {
             if (Failures.duplicate(e)) {
-                throw new RefusedException(
-                        Reason.FENCED_EPOCH,
-                        "a newer task of connector "
-                                + connector
-                                + " has taken over this task's partitions");
+                return false;
             }
             throw e;
         }
+    }
+
+    private RefusedException fenced() {
+        return new RefusedException(
+                Reason.FENCED_EPOCH,
+                "a newer task of connector "
+                        + connector
+                        + " has taken over this task's partitions");
     }
 }

@@ -22,6 +22,7 @@ import io.mortise.connector.mongodb.client.Clients;
 import io.mortise.connector.mongodb.client.Failures;
 import io.mortise.connector.mongodb.mapping.SinkSettings;
 import io.mortise.connector.mongodb.mapping.Write;
+import io.mortise.spi.connector.RetriableException;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.TaskContext;
 
@@ -45,7 +46,8 @@ final class SinkDatabase implements AutoCloseable {
 
     /**
      * Options for a transaction that need not wait for durability: a later durable transaction
-     * makes all earlier oplog entries durable too.
+     * makes all earlier oplog entries durable too, and {@link Positions} detects a rollback in
+     * between.
      */
     private static final TransactionOptions FOLLOWED = options(WriteConcern.W1);
 
@@ -108,7 +110,7 @@ final class SinkDatabase implements AutoCloseable {
 
     /** Operations that run in one transaction. */
     interface Work {
-        void run(@Nullable ClientSession in) throws RefusedWriteException;
+        void run(@Nullable ClientSession in) throws RefusedWriteException, RetriableException;
     }
 
     /**
@@ -118,7 +120,8 @@ final class SinkDatabase implements AutoCloseable {
      * @param last whether the commit must be durable; if false, a durable transaction must follow
      *     before the records are acknowledged
      */
-    void runInTransaction(boolean last, Work work) throws RefusedWriteException {
+    void runInTransaction(boolean last, Work work)
+            throws RefusedWriteException, RetriableException {
         if (session == null) {
             work.run(null);
             return;

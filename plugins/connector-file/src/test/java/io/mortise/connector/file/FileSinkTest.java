@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.testing.AwkwardValues;
+import io.mortise.connector.testing.FolderCopy;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
@@ -66,6 +67,11 @@ final class FileSinkTest extends SinkConnectorTck {
             }
         }
         return found;
+    }
+
+    @Override
+    protected Savepoints savepoints() {
+        return () -> new FolderCopy(data.resolve("out"))::restore;
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** What every sink does, on each kind of database. */
@@ -73,6 +74,26 @@ class SinkKitTest {
                     row.next();
                     return new ValueSample(row.getString(1), row.getBigDecimal(2));
                 }
+            };
+        }
+
+        /** The sink's connection stays open, as it does behind a pooler. */
+        @Override
+        protected Savepoints savepoints() {
+            List<String> tables = List.of("kit", "mortise_offsets");
+            return () -> {
+                for (String table : tables) {
+                    database.execute(
+                            "CREATE TABLE saved_%1$s AS SELECT * FROM %1$s".formatted(table));
+                }
+                return () -> {
+                    for (String table : tables) {
+                        database.execute("DELETE FROM " + table);
+                        database.execute(
+                                "INSERT INTO %1$s SELECT * FROM saved_%1$s".formatted(table));
+                        database.execute("DROP TABLE saved_" + table);
+                    }
+                };
             };
         }
 

@@ -37,6 +37,9 @@ final class PartitionFiles {
     private final long rollBytes;
     private final long rollMillis;
 
+    /** The next offset that this task last stored, or 0 if it has stored none. */
+    private long committedOffset;
+
     PartitionFiles(TaskContext context, Path folder, SinkPartition partition, LineWriter writer) {
         this.context = context;
         this.folder = folder;
@@ -60,7 +63,16 @@ final class PartitionFiles {
                         Reason.FENCED_EPOCH,
                         "a newer task of the connector has taken over " + partition);
             }
-            position.write(change.apply(before));
+            // Epoch 0 means that the position file was removed, which starts new files.
+            if (before.epoch() > 0 && before.next() < committedOffset) {
+                throw new IOException(
+                        "the last committed position of "
+                                + partition
+                                + " was lost; resuming from the stored position");
+            }
+            Position after = change.apply(before);
+            position.write(after);
+            committedOffset = after.next();
         } catch (OverlappingFileLockException e) {
             throw new IOException("another task is writing " + partition, e);
         }

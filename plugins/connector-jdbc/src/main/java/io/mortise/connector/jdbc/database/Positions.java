@@ -20,6 +20,10 @@ import java.util.Map;
  * partition, the next offset and the epoch of the writing task. Offsets are updated in the
  * transaction that writes the rows. A task claims its partitions when it starts, which fences tasks
  * with an older epoch.
+ *
+ * <p>An offset changes only from the value that this task last stored, because a connection through
+ * a pooler can outlive a crash or failover that loses commits. After a failed transaction, this
+ * object must be discarded.
  */
 public final class Positions {
     private static final String TABLE = "mortise_offsets";
@@ -143,7 +147,7 @@ public final class Positions {
                         ? "UPDATE mortise_offsets SET next_offset = ?, epoch = ? WHERE connector ="
                                 + " ? AND topic = ? AND "
                                 + partition
-                                + " = ? AND epoch <= ?"
+                                + " = ? AND epoch <= ? AND next_offset = ?"
                         : "INSERT INTO mortise_offsets (next_offset, epoch, connector, topic, "
                                 + partition
                                 + ") VALUES (?, ?, ?, ?, ?)";
@@ -155,9 +159,21 @@ public final class Positions {
             statement.setInt(5, of.partition());
             if (there) {
                 statement.setLong(6, epoch);
+                statement.setLong(7, known.getOrDefault(of, NONE));
             }
             if (statement.executeUpdate() == 0) {
-                throw fenced(of);
+                connection.rollback(); // releases the locks, and lets the query see a new epoch
+                if (!isClaimable(of)) {
+                    throw fenced(of);
+                }
+                throw new SQLException(
+                        TABLE
+                                + " does not contain the last committed offset of "
+                                + of.topic()
+                                + "-"
+                                + of.partition()
+                                + "; resuming from the stored offsets",
+                        VICTIM);
             }
         } catch (SQLException e) {
             if (there || !database.dialect().rowAtFault(e)) {
@@ -165,7 +181,23 @@ public final class Positions {
             }
             throw new SQLException("another task has stored an offset for " + of, VICTIM, e);
         }
-        known.putIfAbsent(of, NONE);
+        known.put(of, next);
+    }
+
+    /** Returns true if a partition has a row that no later task has claimed. */
+    private boolean isClaimable(SinkPartition of) throws SQLException {
+        try (PreparedStatement select =
+                connection.prepareStatement(
+                        "SELECT epoch FROM mortise_offsets WHERE connector = ? AND topic = ? AND "
+                                + partition
+                                + " = ?")) {
+            select.setString(1, connector);
+            select.setString(2, of.topic());
+            select.setInt(3, of.partition());
+            try (ResultSet rows = select.executeQuery()) {
+                return rows.next() && rows.getLong(1) <= epoch;
+            }
+        }
     }
 
     private RefusedException fenced(SinkPartition of) {

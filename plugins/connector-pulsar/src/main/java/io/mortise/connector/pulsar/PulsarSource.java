@@ -19,6 +19,8 @@ import java.util.List;
 
 /** Reads messages from Pulsar topics. */
 final class PulsarSource implements SourceConnector {
+    static final String MAX_CHUNK_BYTES = "chunks.max.bytes";
+
     @Override
     public String name() {
         return "source";
@@ -58,6 +60,13 @@ final class PulsarSource implements SourceConnector {
                 Setting.text("start", "Where a new subscription begins.")
                         .oneOf("earliest", "latest")
                         .orElse("earliest"));
+        settings.add(
+                Setting.integer(
+                                MAX_CHUNK_BYTES,
+                                "The memory of each task for joining chunked messages. A task that"
+                                        + " needs more fails.")
+                        .between(1, Integer.MAX_VALUE)
+                        .orElse("268435456"));
         return settings;
     }
 

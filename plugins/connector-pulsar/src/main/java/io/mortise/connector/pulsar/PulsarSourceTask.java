@@ -15,11 +15,14 @@ import io.mortise.spi.record.Header;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.MessagePayloadProcessor;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,16 +42,20 @@ import java.util.concurrent.TimeUnit;
  * skipped.
  */
 final class PulsarSourceTask implements SourceTask {
+    private static final Logger LOG = LoggerFactory.getLogger(PulsarSourceTask.class);
     private static final int BATCH = 1_000;
     private static final int RECEIVED = 2_000;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHUNK_IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final TaskContext context;
     private final Settings settings;
+    private final long maxChunkBytes;
 
     private final Map<String, Consumer<byte[]>> consumers = new HashMap<>();
-    private final Map<String, MessageId> done = new HashMap<>();
+    private final Map<String, PartitionCursor> cursors = new HashMap<>();
     private @Nullable PulsarClient client;
 
     /**
@@ -63,6 +70,9 @@ final class PulsarSourceTask implements SourceTask {
     private List<String> partitions = List.of();
     private long lookedNanos;
 
+    /** The warning about the first lost message, if any. It outlasts reconnections. */
+    private List<String> warnings = List.of();
+
     /** A message of a partition. */
     private record Received(String partition, Message<byte[]> message) {
         /** Returns the share of the queue's bytes. A larger message takes the whole queue. */
@@ -74,6 +84,7 @@ final class PulsarSourceTask implements SourceTask {
     PulsarSourceTask(TaskContext context) {
         this.context = context;
         this.settings = context.settings();
+        this.maxChunkBytes = settings.integer(PulsarSource.MAX_CHUNK_BYTES);
     }
 
     @Override
@@ -81,19 +92,36 @@ final class PulsarSourceTask implements SourceTask {
         stop();
         PulsarClient opened = Connection.open(settings);
         client = opened;
-        for (var position : positions.entrySet()) {
-            done.put(position.getKey(), id(position.getValue()));
-        }
         partitions = lookUp(opened);
         for (int i = context.index(); i < partitions.size(); i += context.count()) {
             String partition = partitions.get(i);
-            Consumer<byte[]> consumer = consumer(opened, partition);
-            consumers.put(partition, consumer);
-            MessageId known = done.get(partition);
-            if (known != null) { // committed, and perhaps not acknowledged
-                consumer.acknowledgeCumulativeAsync(known);
-            }
+            String position = positions.get(partition);
+            cursors.put(
+                    partition,
+                    new PartitionCursor(
+                            partition,
+                            position == null ? null : id(position),
+                            maxChunkBytes,
+                            this::onLoss));
+            consumers.put(partition, consumer(opened, partition));
         }
+    }
+
+    private void onLoss(String description) {
+        LOG.warn("Connector {}: {}, and is skipped", context.connector(), description);
+        if (warnings.isEmpty()) {
+            warnings =
+                    List.of(
+                            description
+                                    + ", and was skipped. The log names all such messages. Publish"
+                                    + " them again, and restart the connector to clear this"
+                                    + " warning");
+        }
+    }
+
+    @Override
+    public List<String> warnings() {
+        return warnings;
     }
 
     /**
@@ -137,6 +165,8 @@ final class PulsarSourceTask implements SourceTask {
                                         ? SubscriptionInitialPosition.Latest
                                         : SubscriptionInitialPosition.Earliest)
                         .receiverQueueSize((int) settings.integer("prefetch"))
+                        // With a processor, the client passes on chunks instead of joining them.
+                        .messagePayloadProcessor(MessagePayloadProcessor.DEFAULT)
                         .messageListener(
                                 (_, message) -> receive(to, free, new Received(partition, message)))
                         .subscribeAsync());
@@ -155,38 +185,77 @@ final class PulsarSourceTask implements SourceTask {
     @Override
     public List<SourceRecord> poll() throws Exception {
         watchPartitions();
+        List<SourceRecord> records = new ArrayList<>();
+        long now = context.plugin().clock().nanoTime();
+        long deadline = now + POLL_NANOS;
+        List<Received> messages;
+        do {
+            messages = take(deadline - now);
+            now = context.plugin().clock().nanoTime();
+            for (Received each : messages) {
+                PartitionCursor.Payload payload =
+                        cursor(each.partition()).accept(each.message(), now);
+                if (payload != null) {
+                    records.add(record(each, payload.value()));
+                }
+            }
+            limitChunks(now);
+        } while (records.isEmpty() && !messages.isEmpty() && deadline - now > 0);
+        if (records.isEmpty()) {
+            acknowledge();
+        }
+        return records;
+    }
+
+    private List<Received> take(long timeoutNanos) throws InterruptedException {
         List<Received> messages = new ArrayList<>();
-        Received first = received.poll(1, TimeUnit.SECONDS);
+        Received first = received.poll(timeoutNanos, TimeUnit.NANOSECONDS);
         if (first != null) {
             messages.add(first);
             received.drainTo(messages, BATCH);
             room.release(messages.stream().mapToInt(Received::bytes).sum());
         }
-        List<SourceRecord> records = new ArrayList<>(messages.size());
-        for (Received each : messages) {
-            MessageId before = done.get(each.partition());
-            if (Connection.isNonPersistent(each.partition())) {
-                records.add(record(each));
-            } else if (before == null || before.compareTo(each.message().getMessageId()) < 0) {
-                done.put(each.partition(), each.message().getMessageId());
-                records.add(record(each));
-            }
-        }
-        return records;
+        return messages;
     }
 
-    private SourceRecord record(Received received) {
+    private PartitionCursor cursor(String partition) {
+        return Objects.requireNonNull(cursors.get(partition));
+    }
+
+    /**
+     * Discards abandoned chunks, and fails if the rest exceed the limit. Publish times come from
+     * the clocks of different producers, so a message must also have been idle here, unless memory
+     * is short.
+     */
+    private void limitChunks(long nowNanos) {
+        long held = heldBytes();
+        if (held == 0) {
+            return;
+        }
+        long idleSinceNanos = held > maxChunkBytes ? nowNanos : nowNanos - CHUNK_IDLE_NANOS;
+        cursors.values().forEach(it -> it.discardAbandoned(idleSinceNanos));
+        if (heldBytes() > maxChunkBytes) {
+            throw PartitionCursor.overLimit(
+                    "incomplete chunked messages", heldBytes(), maxChunkBytes);
+        }
+    }
+
+    private long heldBytes() {
+        return cursors.values().stream().mapToLong(PartitionCursor::heldBytes).sum();
+    }
+
+    private SourceRecord record(Received received, byte @Nullable [] value) {
         Message<byte[]> message = received.message();
         List<Header> headers = new ArrayList<>();
         message.getProperties()
-                .forEach((name, value) -> headers.add(new Header(name, value.getBytes(UTF_8))));
+                .forEach((name, text) -> headers.add(new Header(name, text.getBytes(UTF_8))));
         long time = message.getEventTime() > 0 ? message.getEventTime() : message.getPublishTime();
         return new SourceRecord(
                 settings.text("topic").replace("${topic}", shortName(received.partition())),
                 -1,
                 time,
                 message.hasKey() ? message.getKeyBytes() : null,
-                message.getValue(),
+                value,
                 headers,
                 Connection.isNonPersistent(received.partition())
                         ? null
@@ -221,9 +290,20 @@ final class PulsarSourceTask implements SourceTask {
             }
         }
         for (var entry : last.entrySet()) {
-            Consumer<byte[]> consumer = consumers.get(entry.getKey());
-            if (consumer != null) {
-                consumer.acknowledgeCumulativeAsync(id(entry.getValue()));
+            PartitionCursor cursor = cursors.get(entry.getKey());
+            if (cursor != null) {
+                cursor.onCommit(id(entry.getValue()));
+            }
+        }
+        acknowledge();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The next acknowledgement covers a lost one.
+    private void acknowledge() {
+        for (var entry : consumers.entrySet()) {
+            MessageId safe = cursor(entry.getKey()).nextAcknowledgement();
+            if (safe != null) {
+                entry.getValue().acknowledgeCumulativeAsync(safe);
             }
         }
     }
@@ -240,7 +320,7 @@ final class PulsarSourceTask implements SourceTask {
         }
         received = new ArrayBlockingQueue<>(RECEIVED);
         room = new Semaphore(MAX_QUEUED_BYTES);
-        done.clear();
+        cursors.clear();
     }
 
     @Override

@@ -4,6 +4,8 @@ package io.mortise.connector.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.mortise.connector.testing.ServerProcess;
 import io.mortise.connector.testing.TestTools;
 import io.mortise.spi.testing.FreePorts;
@@ -114,6 +116,19 @@ final class PulsarServer implements AutoCloseable {
         try (var http = HttpClient.newHttpClient()) {
             var answer = http.send(request, HttpResponse.BodyHandlers.ofString());
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(204);
+        }
+    }
+
+    /** Returns the number of entries that a subscription has not acknowledged. */
+    long backlog(String topic, String subscription) throws IOException {
+        String uri =
+                "http://127.0.0.1:%d/admin/v2/persistent/public/default/%s/stats"
+                        .formatted(webPort, topic);
+        try (var stats = URI.create(uri).toURL().openStream()) {
+            return new ObjectMapper()
+                    .readTree(stats)
+                    .requiredAt("/subscriptions/" + subscription + "/msgBacklog")
+                    .asLong();
         }
     }
 

@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
@@ -37,6 +41,9 @@ public final class StateIndex {
     private static final int ROW_HEADER = 1 + 8 + 4;
 
     private final KeyValueSpace space;
+
+    /** The shards whose last write failed, and may or may not have been applied. */
+    private final Set<Integer> uncertain = ConcurrentHashMap.newKeySet();
 
     /** Creates an index that owns {@code space} and closes it when it is closed. */
     public StateIndex(KeyValueSpace space) {
@@ -161,6 +168,7 @@ public final class StateIndex {
     /** A set of changes that is written atomically. Not thread-safe. */
     final class Changes {
         private final KeyValueBatch batch = new KeyValueBatch();
+        private final Map<String, Row> rows = new HashMap<>();
         private final int shard;
 
         Changes(int shard) {
@@ -169,6 +177,7 @@ public final class StateIndex {
 
         void put(String name, Row before, Row row, int nextSlot, byte[] state) {
             byte[] key = name.getBytes(UTF_8);
+            rows.put(name, row);
             takeAside(key, before, row);
             ByteBuffer out = ByteBuffer.allocate(ROW_HEADER + state.length);
             out.put((byte) (row.awake() ? 1 : 0)).putLong(row.deadlineMillis()).putInt(nextSlot);
@@ -184,6 +193,7 @@ public final class StateIndex {
 
         void delete(String name, Row before) {
             byte[] key = name.getBytes(UTF_8);
+            rows.put(name, Row.ABSENT);
             takeAside(key, before, Row.ABSENT);
             batch.delete(key(shard, STATE, key));
         }
@@ -211,7 +221,21 @@ public final class StateIndex {
             out.putInt(at.epoch()).putLong(at.offset()).putLong(at.atMillis());
             out.asLongBuffer().put(at.tallies());
             batch.put(key(shard, CHECKPOINT, NOTHING), out.array());
+            if (!uncertain.add(shard)) {
+                takeAsideStoredRows();
+            }
             space.write(batch);
+            uncertain.remove(shard);
+        }
+
+        /** Deletes the secondary keys of a failed write, which the caller takes as not applied. */
+        private void takeAsideStoredRows() throws IOException {
+            for (Map.Entry<String, Row> change : rows.entrySet()) {
+                Found stored = get(shard, change.getKey());
+                if (stored != null) {
+                    takeAside(change.getKey().getBytes(UTF_8), stored.row(), change.getValue());
+                }
+            }
         }
     }
 

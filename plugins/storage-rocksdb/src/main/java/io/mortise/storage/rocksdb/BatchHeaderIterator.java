@@ -24,7 +24,12 @@ final class BatchHeaderIterator implements AutoCloseable {
         this.number = number;
         each = database.rocks.newIterator(database.data());
         each.seek(Keys.of(number, offset));
-        look();
+        try {
+            look();
+        } catch (RocksDBException failure) {
+            each.close();
+            throw failure;
+        }
     }
 
     private void look() throws RocksDBException {

@@ -10,23 +10,32 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
+import org.rocksdb.Status;
 import org.rocksdb.TickerType;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +51,13 @@ import java.util.concurrent.ConcurrentHashMap;
  * two places.
  */
 final class Database implements AutoCloseable {
+    static final int MAX_OPEN_FILES = 512;
+
+    /** Limits the tables that pile up without merges, because each read opens all of them. */
+    private static final int MAX_UNMERGED_TABLES = 256;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+
     /** The version of the data format, which the README describes. */
     private static final int FORMAT = 1;
 
@@ -54,11 +70,30 @@ final class Database implements AutoCloseable {
     private final WriteOptions plain;
     private final LRUCache cache;
     private final Statistics statistics;
+    private final ForceMark mark;
+    private final CompactRangeOptions compaction;
+    private final boolean merging;
+    private volatile boolean stopped;
     final RocksDB rocks;
 
-    /** Opens the database, creating it if necessary, and replays its write-ahead log. */
-    Database(String path, RocksSettings settings) throws RocksDBException, IOException {
+    /**
+     * Opens the database, creating it if necessary, and replays its write-ahead log.
+     *
+     * @param merging false to switch compactions off, because a table is damaged
+     */
+    Database(DatabaseFiles files, RocksSettings settings, boolean merging)
+            throws RocksDBException, IOException {
+        this.merging = merging;
+        String path = files.database();
         try {
+            mark = own(files.openMark());
+            RecoveryCheck.run(files, mark);
+            compaction = own(new CompactRangeOptions());
+            compaction
+                    .setExclusiveManualCompaction(false)
+                    .setCanceled(false)
+                    .setBottommostLevelCompaction(
+                            CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
             cache = own(new LRUCache(settings.blockCacheBytes()));
             statistics = own(new Statistics());
             statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
@@ -85,6 +120,8 @@ final class Database implements AutoCloseable {
             owned.push(rocks);
             families.forEach(owned::push);
             checkFormat(path);
+            flush(true);
+            forceMark();
         } catch (RocksDBException | IOException | RuntimeException failure) {
             close();
             throw failure;
@@ -100,9 +137,11 @@ final class Database implements AutoCloseable {
         options.setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setManualWalFlush(true)
+                // No column family gets ahead of the others, so a replay can end at any write.
+                .setAtomicFlush(true)
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setMaxBackgroundJobs(Math.max(2, settings.backgroundThreads()))
-                .setMaxOpenFiles(512)
+                .setMaxOpenFiles(MAX_OPEN_FILES)
                 .setMaxTotalWalSize(4 * settings.writeBufferBytes())
                 .setBytesPerSync(1 << 20)
                 .setStatsDumpPeriodSec(0)
@@ -116,6 +155,7 @@ final class Database implements AutoCloseable {
     private ColumnFamilyOptions family(long buffer, BlockBasedTableConfig table) {
         return own(new ColumnFamilyOptions())
                 .setWriteBufferSize(buffer)
+                .setDisableAutoCompactions(!merging)
                 .setArenaBlockSize(Math.min(buffer / 8, 256 << 10))
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
@@ -130,7 +170,6 @@ final class Database implements AutoCloseable {
                     plain,
                     FORMAT_KEY,
                     ByteBuffer.allocate(Integer.BYTES).putInt(FORMAT).array());
-            rocks.flushWal(true);
         } else if (found.length != Integer.BYTES || ByteBuffer.wrap(found).getInt() != FORMAT) {
             throw new IOException(
                     path
@@ -147,7 +186,7 @@ final class Database implements AutoCloseable {
 
     /** Returns true if a key in {@link #logs} is the format version's key rather than a log's. */
     static boolean isFormat(byte[] key) {
-        return java.util.Arrays.equals(key, FORMAT_KEY);
+        return Arrays.equals(key, FORMAT_KEY);
     }
 
     /** Returns the column family of batches. */
@@ -172,14 +211,108 @@ final class Database implements AutoCloseable {
 
     /** Applies a write batch. Its write-ahead log entry may remain buffered in this process. */
     void write(WriteBatch batch) throws RocksDBException {
-        rocks.write(plain, batch);
+        if (!merging
+                && Math.max(unmergedTables(data()), unmergedTables(spaces()))
+                        >= MAX_UNMERGED_TABLES) {
+            String why =
+                    "writes are refused, because a damaged table prevents the merge of "
+                            + MAX_UNMERGED_TABLES
+                            + " others";
+            throw new RocksDBException(
+                    why, new Status(Status.Code.Corruption, Status.SubCode.None, why));
+        }
+        try {
+            rocks.write(plain, batch);
+        } catch (RocksDBException failure) {
+            stopped = true;
+            throw failure;
+        }
+    }
+
+    private int unmergedTables(ColumnFamilyHandle family) throws RocksDBException {
+        return Integer.parseInt(rocks.getProperty(family, "rocksdb.num-files-at-level0"));
+    }
+
+    boolean isMerging() {
+        return merging;
+    }
+
+    /** Returns true if RocksDB has refused a write, as it does after any failed compaction. */
+    boolean isStopped() {
+        return stopped;
     }
 
     /**
      * Flushes the write-ahead log to the operating system, and to disk if {@code force} is true.
      */
     void flush(boolean force) throws RocksDBException {
+        long written = sequence();
         rocks.flushWal(force);
+        if (force) {
+            try {
+                mark.advance(written);
+            } catch (IOException cause) {
+                throw markFailed(cause);
+            }
+        }
+    }
+
+    void forceMark() throws RocksDBException {
+        try {
+            mark.force();
+        } catch (IOException cause) {
+            throw markFailed(cause);
+        }
+    }
+
+    private static RocksDBException markFailed(IOException cause) {
+        return new RocksDBException("cannot write the file '" + ForceMark.FILE + "': " + cause);
+    }
+
+    /** Returns the sequence number of the last write. */
+    long sequence() {
+        return rocks.getLatestSequenceNumber();
+    }
+
+    /** Writes the write buffers to tables, after which no data depends on the write-ahead log. */
+    void writeTables() throws RocksDBException {
+        try (var options = new FlushOptions()) {
+            rocks.flush(options.setWaitForFlush(true).setAllowWriteStall(true), families);
+        }
+    }
+
+    /** Estimates the stored size of a range of batches, including deleted ones. */
+    long storedBytes(byte[] from, byte[] to) {
+        try (var first = new Slice(from);
+                var last = new Slice(to)) {
+            return rocks.getApproximateSizes(
+                            data(),
+                            List.of(new Range(first, last)),
+                            SizeApproximationFlag.INCLUDE_FILES,
+                            SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+        }
+    }
+
+    /** Rewrites the tables of a range of batches without the deleted ones. */
+    void compact(byte[] from, byte[] to) throws RocksDBException {
+        rocks.compactRange(data(), from, to, compaction);
+    }
+
+    /** Makes running and later calls of {@link #compact} fail, so that closing need not wait. */
+    void cancelCompaction() {
+        compaction.setCanceled(true);
+    }
+
+    /** Returns the highest log number that any table refers to, even if that log is deleted. */
+    long highestNumberInTables() {
+        return rocks.getLiveFilesMetaData().stream()
+                .filter(
+                        table ->
+                                Arrays.equals(
+                                        table.columnFamilyName(), RocksDB.DEFAULT_COLUMN_FAMILY))
+                .mapToLong(table -> ByteBuffer.wrap(table.largestKey()).getLong())
+                .max()
+                .orElse(0);
     }
 
     /**
@@ -230,8 +363,8 @@ final class Database implements AutoCloseable {
         for (AutoCloseable each = owned.poll(); each != null; each = owned.poll()) {
             try {
                 each.close();
-            } catch (Exception impossible) {
-                throw new IllegalStateException(impossible);
+            } catch (Exception failure) {
+                LOG.warn("Cannot close a file of storage engine rocksdb", failure);
             }
         }
     }

@@ -3,18 +3,24 @@
 package io.mortise.storage.rocksdb;
 
 import io.mortise.spi.runtime.FileLayer;
+import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.storage.StorageContext;
 
 import org.rocksdb.NativeLibraryLoader;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Locates the database directory and loads RocksDB's native library. */
+/** The files in the engine's directory, including RocksDB's native library. */
 final class DatabaseFiles {
     private static final String DATABASE = "db";
     private static final String NATIVE = "native";
+    private static final String ACCEPT_LOSS = "accept-loss";
+    private static final String DAMAGED = "damaged";
+    private static final int COPY_BYTES = 1 << 20;
     private static final ReentrantLock LOADING = new ReentrantLock();
     private static boolean loaded;
 
@@ -33,9 +39,58 @@ final class DatabaseFiles {
                                                         + " simulated"));
     }
 
-    /** Returns true if a database exists. */
+    /** Returns true if a database exists or has existed. */
     boolean present() throws IOException {
+        return hasDatabase() || files.exists(ForceMark.FILE);
+    }
+
+    boolean hasDatabase() throws IOException {
         return files.exists(DATABASE + "/CURRENT");
+    }
+
+    ForceMark openMark() throws IOException {
+        return new ForceMark(files);
+    }
+
+    /** Returns the file that an operator creates to have a damaged database opened. */
+    Path acceptLossFile() {
+        return directory.resolve(ACCEPT_LOSS);
+    }
+
+    boolean isLossAccepted() throws IOException {
+        return files.exists(ACCEPT_LOSS);
+    }
+
+    /** Deletes the {@link #acceptLossFile}, so that it does not apply to later damage. */
+    void clearLossAccepted() throws IOException {
+        if (isLossAccepted()) {
+            files.delete(ACCEPT_LOSS);
+            files.forceDirectory("");
+        }
+    }
+
+    /** Returns the names of the write-ahead log's files. */
+    List<String> writeAheadLog() throws IOException {
+        return files.list(DATABASE).stream().filter(name -> name.endsWith(".log")).toList();
+    }
+
+    /** Copies the write-ahead log, replacing an earlier copy, and returns the copy's folder. */
+    Path copyWriteAheadLog() throws IOException {
+        files.createDirectories(DAMAGED);
+        clear(DAMAGED);
+        ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
+        for (String name : writeAheadLog()) {
+            try (StorageFile from = files.open(DATABASE + "/" + name, FileLayer.OpenMode.READ);
+                    StorageFile to =
+                            files.open(DAMAGED + "/" + name, FileLayer.OpenMode.CREATE_NEW)) {
+                for (long at = 0; from.read(buffer.clear(), at) > 0; at += buffer.limit()) {
+                    to.write(buffer.flip(), at);
+                }
+                to.force();
+            }
+        }
+        files.forceDirectory(DAMAGED);
+        return directory.resolve(DAMAGED);
     }
 
     /** Returns the database's directory, creating it if necessary. */

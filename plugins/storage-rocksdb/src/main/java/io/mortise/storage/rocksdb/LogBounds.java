@@ -11,9 +11,14 @@ import java.nio.ByteBuffer;
  * @param start the first offset that can be read
  * @param base the base offset of the first extent
  * @param end the end offset, unless later batches exist, in which case the log ends after them
+ * @param exactEnd true if every append updates {@code end}. Releases up to 0.6.0 did not
  */
-record LogBounds(long number, long start, long base, long end) {
-    private static final int SIZE = 4 * Long.BYTES;
+record LogBounds(long number, long start, long base, long end, boolean exactEnd) {
+    private static final int SIZE = 4 * Long.BYTES + 1;
+
+    LogBounds(long number, long start, long base, long end) {
+        this(number, start, base, end, true);
+    }
 
     byte[] encode() {
         return ByteBuffer.allocate(SIZE)
@@ -21,11 +26,17 @@ record LogBounds(long number, long start, long base, long end) {
                 .putLong(start)
                 .putLong(base)
                 .putLong(end)
+                .put((byte) (exactEnd ? 1 : 0))
                 .array();
     }
 
     static LogBounds decode(byte[] value) {
         ByteBuffer from = ByteBuffer.wrap(value);
-        return new LogBounds(from.getLong(), from.getLong(), from.getLong(), from.getLong());
+        return new LogBounds(
+                from.getLong(),
+                from.getLong(),
+                from.getLong(),
+                from.getLong(),
+                from.hasRemaining() && from.get() == 1);
     }
 }

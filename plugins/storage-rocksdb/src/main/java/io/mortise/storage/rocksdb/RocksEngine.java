@@ -7,13 +7,17 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.Clock;
+import io.mortise.spi.runtime.Scheduler;
+import io.mortise.spi.storage.CheckableStorage;
 import io.mortise.spi.storage.CorruptLogException;
 import io.mortise.spi.storage.DiskSpace;
 import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.storage.KeyValueSpaces;
 import io.mortise.spi.storage.LogConfig;
+import io.mortise.spi.storage.LogFailedException;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.StorageEngine;
+import io.mortise.spi.storage.StorageProblem;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -36,17 +40,23 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * is opened at startup if it exists, and otherwise when the first log or space is opened.
  * Operations hold the read side of one lock; opening and closing the database take the write side.
  *
- * <p>After a database failure, all operations fail until a log is reopened. That closes and reopens
- * the database, whose recovered content is then authoritative.
+ * <p>After a database failure, all operations fail until the database is reopened: when a log is
+ * opened, or within a second if a space is open. Logs must then be opened again, while spaces stay
+ * valid unless the database has lost one of their writes.
  */
-final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
+final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace, CheckableStorage {
     /** The advice to the operator when RocksDB finds damaged data. */
     static final String REMEDY =
             "other data in the database is still served; restore the log from a backup or another"
                     + " copy, and check the disk";
 
+    /** Makes {@link #enter} accept a database that was reopened. */
+    static final int ANY_GENERATION = -1;
+
     private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
     private static final long SPACE_CHECK_INTERVAL_NANOS = 200_000_000L;
+    private static final long MAINTENANCE_INTERVAL_NANOS = 1_000_000_000L;
+    private static final long RECLAIM_INTERVAL_NANOS = 10_000_000_000L;
     private static final Set<Durability> LEVELS =
             Set.of(Durability.MEMORY, Durability.OS, Durability.DISK);
 
@@ -59,13 +69,14 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
     private final Map<LogId, LogEntry> logs = new ConcurrentHashMap<>();
     private final Map<String, RocksSpace> spaces = new ConcurrentHashMap<>();
     private final AtomicLong lastNumber = new AtomicLong();
+    private final WriteRound round = new WriteRound();
+    private final DiskReclaimer reclaimer;
+    private volatile List<Registration> tasks = List.of();
     private @Nullable Database database;
     private volatile @Nullable IOException failure;
     private volatile boolean closed;
-    private volatile boolean unflushed;
-    private volatile boolean unforced;
+    private volatile boolean merging = true;
     private int generation;
-    private boolean roundBegun;
     private boolean roomKnown;
     private long roomNanos;
 
@@ -74,6 +85,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         this.clock = clock;
         this.settings = settings;
         this.metrics = EngineMetrics.of(metrics);
+        reclaimer = new DiskReclaimer(files);
         gauges =
                 List.of(
                         metrics.gauge(
@@ -114,28 +126,104 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         }
     }
 
-    /** Opens the database if it exists. */
-    void openIfPresent() throws IOException {
+    /** Opens the database if it exists, and starts the background tasks. */
+    void start(Scheduler scheduler) throws IOException {
         if (files.present()) {
             openDatabase();
+        }
+        tasks =
+                List.of(
+                        scheduler.repeat(this::reopenForSpaces, MAINTENANCE_INTERVAL_NANOS),
+                        scheduler.repeat(
+                                () -> maintain("force", Database::forceMark),
+                                MAINTENANCE_INTERVAL_NANOS),
+                        scheduler.repeat(
+                                () ->
+                                        maintain(
+                                                "compaction",
+                                                open -> reclaimer.compact(open, logs.values())),
+                                RECLAIM_INTERVAL_NANOS));
+    }
+
+    /** Reopens a failed database for its spaces, because their users open them only once. */
+    private void reopenForSpaces() {
+        if (failure != null && !spaces.isEmpty()) {
+            try {
+                openDatabase();
+            } catch (IOException stillFailing) {
+                // The users of the spaces report the cause, unless another thread has succeeded.
+                life.readLock().lock();
+                try {
+                    if (database == null) {
+                        failure = stillFailing;
+                    }
+                } finally {
+                    life.readLock().unlock();
+                }
+            } catch (IllegalStateException engineClosed) {
+                // Nothing is left to reopen.
+            }
+        }
+    }
+
+    @FunctionalInterface
+    private interface Maintenance {
+        void run(Database database) throws RocksDBException, IOException;
+    }
+
+    /** Runs a task if the database is available. An error of RocksDB makes it fail. */
+    private void maintain(String what, Maintenance task) {
+        life.readLock().lock();
+        try {
+            if (database != null && failure == null) {
+                task.run(database);
+            }
+        } catch (RocksDBException cause) {
+            if (!closed) {
+                markFailed(what, cause);
+            }
+        } catch (IOException cause) {
+            LOG.warn("Storage engine rocksdb skips a {}", what, cause);
+        } finally {
+            life.readLock().unlock();
+        }
+    }
+
+    /**
+     * Returns true if the database is open and stays so. Otherwise cancels its compaction, which
+     * would delay the write lock.
+     */
+    private boolean keepOrCancel() {
+        life.readLock().lock();
+        try {
+            if (database != null && (failure != null || closed)) {
+                database.cancelCompaction();
+                return false;
+            }
+            return database != null;
+        } finally {
+            life.readLock().unlock();
         }
     }
 
     /** Opens the database if it is not open, or reopens it after a failure. */
     private void openDatabase() throws IOException {
+        if (keepOrCancel()) {
+            return;
+        }
         life.writeLock().lock();
         try {
             requireOpen();
             if (database == null || failure != null) {
                 closeDatabase();
                 files.loadLibrary();
-                database = new Database(files.database(), settings);
+                database = new Database(files, settings, merging);
                 readLogs(database);
+                long recovered = database.sequence();
+                spaces.values().forEach(space -> space.reopened(recovered));
                 failure = null;
-                unflushed = false;
-                unforced = false;
-                roundBegun = false;
                 generation++;
+                reclaimer.opened();
             }
         } catch (RocksDBException failed) {
             closeDatabase();
@@ -160,6 +248,8 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
 
     private void readLogs(Database open) throws RocksDBException {
         logs.values().forEach(entry -> entry.bounds = null);
+        // Dropping a table can drop a tombstone, so a new log must not reuse a deleted log's keys.
+        lastNumber.accumulateAndGet(open.highestNumberInTables(), Math::max);
         try (RocksIterator each = open.rocks.newIterator(open.logs())) {
             for (each.seekToFirst(); each.isValid(); each.next()) {
                 if (!Database.isFormat(each.key())) {
@@ -183,25 +273,27 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
     /**
      * Returns the database, and keeps it open until {@link #leave} is called.
      *
-     * @param since the database generation in which the log or space was opened
-     * @throws IOException if the database has failed since then
+     * @param since the database generation in which the log or snapshot was opened, or {@link
+     *     #ANY_GENERATION}
+     * @throws LogFailedException if the database has failed since then
      */
     @SuppressWarnings("LockNotBeforeTry") // unlocked by leave()
     Database enter(int since, String user) throws IOException {
         life.readLock().lock();
         Database open = database;
         IOException failed = failure;
-        if (open != null && failed == null && since == generation) {
+        if (open != null && failed == null && (since == generation || since == ANY_GENERATION)) {
             return open;
         }
         life.readLock().unlock();
         requireOpen();
-        throw new IOException(
+        IOException cause = failed == null ? new IOException("it has been reopened since") : failed;
+        throw new LogFailedException(
                 user
                         + " is unavailable until it is reopened, which the broker does"
-                        + " automatically: RocksDB in 'db' failed"
-                        + (failed == null ? "" : ": " + failed.getMessage()),
-                failed);
+                        + " automatically: RocksDB in 'db' failed: "
+                        + cause.getMessage(),
+                cause);
     }
 
     /** Releases the lock that {@link #enter} took. */
@@ -211,7 +303,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
 
     /** Like {@link #enter}, but first opens or reopens the database if necessary. */
     @SuppressWarnings("LockNotBeforeTry") // unlocked by leave()
-    private Database enterReopening() throws IOException {
+    Database enterReopening() throws IOException {
         while (true) {
             life.readLock().lock();
             Database open = database;
@@ -231,21 +323,36 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         return generation;
     }
 
+    DiskReclaimer reclaimer() {
+        return reclaimer;
+    }
+
     EngineMetrics metrics() {
         return metrics;
     }
 
     /**
-     * Returns the exception to throw for a RocksDB error, and marks the database as failed unless
-     * the error is data corruption.
+     * Returns the exception to throw for a RocksDB error, and marks the database as failed unless a
+     * read has met damaged data.
      */
     IOException failed(String what, RocksDBException cause) {
-        if (corrupt(cause)) {
+        if (corrupt(cause) && (database == null || !database.isStopped())) {
             return new CorruptLogException(
                     what + ", RocksDB in 'db': " + cause.getMessage() + "; " + REMEDY,
                     "db",
                     -1,
                     -1);
+        }
+        return markFailed(what, cause);
+    }
+
+    private IOException markFailed(String what, RocksDBException cause) {
+        if (corrupt(cause) && merging) {
+            merging = false;
+            LOG.error(
+                    "RocksDB cannot merge a damaged table, and continues without merges: reads get"
+                        + " slower, little space is freed, and writes will eventually be refused."
+                        + " Run 'mortise storage check'");
         }
         var problem =
                 new IOException(
@@ -274,6 +381,14 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         return status != null && status.getCode() == Status.Code.Corruption;
     }
 
+    /** Returns the message of an error that reports damaged bytes, and throws any other error. */
+    static String requireDamage(RocksDBException cause) throws RocksDBException {
+        if (!corrupt(cause)) {
+            throw cause;
+        }
+        return message(cause);
+    }
+
     static String message(RocksDBException cause) {
         Status status = cause.getStatus();
         boolean full = status != null && status.getSubCode() == Status.SubCode.NoSpace;
@@ -300,7 +415,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
      */
     void beforeAppend(Durability level, String log, long offset) throws IOException {
         long now = clock.nanoTime();
-        if (!roundBegun && (!roomKnown || now - roomNanos >= SPACE_CHECK_INTERVAL_NANOS)) {
+        if (!round.isAppending() && (!roomKnown || now - roomNanos >= SPACE_CHECK_INTERVAL_NANOS)) {
             roomKnown = false;
             long usable = files.usableBytes();
             if (usable < settings.reserveBytes()) {
@@ -318,9 +433,25 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
             roomKnown = true;
             roomNanos = now;
         }
-        roundBegun = true;
-        unflushed = true;
-        unforced |= level == Durability.DISK;
+        round.appending(generation, level);
+    }
+
+    void appendFailed() {
+        round.failed();
+    }
+
+    @Override
+    public List<StorageProblem> check() throws IOException {
+        if (!files.present()) {
+            return List.of();
+        }
+        List<StorageProblem> problems = new DatabaseCheck(this).run(logs.values());
+        if (problems.isEmpty()) {
+            // The newest batches were verified in memory. This replaces their unverified copy in
+            // the write-ahead log. After damage, a new table could start a merge that fails.
+            maintain("check", Database::writeTables);
+        }
+        return problems;
     }
 
     // Logs.
@@ -422,6 +553,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
                 open.write(batch);
                 open.flush(true);
                 entry.bounds = null;
+                reclaimer.deleted(open, first, last);
             }
             entry.gone = true;
             logs.remove(id, entry);
@@ -435,18 +567,15 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
 
     @Override
     public void flush() throws IOException {
-        roundBegun = false;
-        if (unflushed) {
+        if (round.needsFlush()) {
             flush(false);
-            unflushed = false;
         }
     }
 
     @Override
     public void force() throws IOException {
-        if (unforced) {
+        if (round.needsForce()) {
             flush(true);
-            unforced = false;
             metrics.forces().add(1);
         }
     }
@@ -458,14 +587,23 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
             Database open = database;
             IOException failed = failure;
             if (failed != null || open == null) {
+                round.failed();
                 throw new IOException(
                         "RocksDB in 'db' failed and is unavailable until a log is reopened, which"
                                 + " the broker does automatically"
                                 + (failed == null ? "" : ": " + failed.getMessage()),
                         failed);
             }
+            if (round.predates(generation)) {
+                round.failed();
+                throw new IOException(
+                        "RocksDB in 'db' failed and was reopened during a write, which may be lost"
+                                + " and is not acknowledged");
+            }
             open.flush(force);
+            round.flushed(force);
         } catch (RocksDBException cause) {
+            round.failed();
             throw failed(force ? "force" : "flush", cause);
         } finally {
             life.readLock().unlock();
@@ -479,7 +617,7 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         byte[] prefix = RocksSpace.prefix(name);
         enterReopening();
         try {
-            var space = new RocksSpace(this, name, prefix, generation);
+            var space = new RocksSpace(this, name, prefix);
             if (spaces.putIfAbsent(name, space) != null) {
                 throw new IllegalStateException("space " + name + " is already open");
             }
@@ -516,19 +654,23 @@ final class RocksEngine implements StorageEngine, KeyValueSpaces, DiskSpace {
         return true;
     }
 
-    /** Waits for running operations, forces all appended data and closes the database. */
+    /**
+     * Waits for running operations and closes the database. All data is first written to tables,
+     * where damage affects one block instead of all later writes.
+     */
     @Override
     public void close() throws IOException {
+        closed = true;
+        tasks.forEach(Registration::close);
+        gauges.forEach(Registration::close);
+        keepOrCancel();
         life.writeLock().lock();
         try {
-            if (closed) {
-                return;
-            }
-            closed = true;
-            gauges.forEach(Registration::close);
             Database open = database;
             if (open != null && failure == null) {
                 open.flush(true);
+                open.forceMark();
+                open.writeTables();
             }
         } catch (RocksDBException cause) {
             throw new IOException(

@@ -10,10 +10,11 @@ import io.mortise.spi.storage.LogSlice;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.OffsetOutOfRangeException;
 
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,10 +25,12 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * A log stored in RocksDB. Every modification holds {@code shape} throughout. {@code lock} guards
  * the changes that readers must see atomically: bounds, extents and the removal of batches. A
- * reader creates an iterator, which is a snapshot of the database, under {@code lock}, and reads
+ * reader creates a cursor, which has a fixed view of the database, under {@code lock}, and reads
  * outside it.
  */
 final class RocksLog implements LogStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksLog.class);
+
     private final RocksEngine engine;
     private final int generation;
     private final LogEntry entry;
@@ -83,9 +86,40 @@ final class RocksLog implements LogStorage {
                 end = Math.max(end, walk.lastOffset() + 1);
                 extents.add(walk.sizeInBytes(), walk.lastOffset() + 1, walk.maxTimestamp());
             }
+        } catch (RocksDBException cause) {
+            String damage = RocksEngine.requireDamage(cause);
+            LOG.error(
+                    "Log {} is in or next to a damaged block of RocksDB; 'mortise storage check'"
+                            + " names the unreadable offsets: {}",
+                    entry.id,
+                    damage);
+            end = Math.max(end, BatchCursor.endOffset(database, bounds));
+            extents = new LogExtents(bounds.base(), sealed);
+            try (var cursor =
+                    new BatchCursor(
+                            database, entry.id, bounds.number(), extents.growingBase(), end)) {
+                addIntact(cursor, end, extents);
+            }
         }
         extents.end(end);
         return new RocksLog(engine, entry, bounds, config, extents, end);
+    }
+
+    private static void addIntact(BatchCursor cursor, long end, LogExtents extents)
+            throws RocksDBException {
+        while (cursor.position() < end) {
+            try {
+                byte[] batch = cursor.next();
+                if (batch != null) {
+                    extents.add(
+                            batch.length,
+                            cursor.position(),
+                            BatchHeader.maxTimestamp(ByteBuffer.wrap(batch), 0));
+                }
+            } catch (CorruptLogException damaged) {
+                // The range keeps its offsets, and each read of it is refused.
+            }
+        }
     }
 
     private static boolean of(RocksIterator each, long number) {
@@ -112,13 +146,27 @@ final class RocksLog implements LogStorage {
     @Override
     public void append(int epoch, long baseOffset, long end, ByteBuffer batches)
             throws IOException {
+        try {
+            write(epoch, baseOffset, end, batches);
+        } catch (IOException failure) {
+            engine.appendFailed();
+            throw failure;
+        }
+    }
+
+    private void write(int epoch, long baseOffset, long end, ByteBuffer batches)
+            throws IOException {
         Database database = enter();
         shape.lock();
         try (var changes = new WriteBatch()) {
             check(epoch, baseOffset, end, batches);
             engine.beforeAppend(config.durability(), name, endOffset);
             LogExtents grown = put(database, changes, batches);
+            // The end is stored apart from the batches, so that it survives damage to the last one.
+            var bounds = new LogBounds(number, startOffset, grown.firstBase(), end);
+            changes.put(database.logs(), Keys.of(entry.id), bounds.encode());
             database.write(changes);
+            entry.bounds = bounds;
             entry.leaderEpoch = epoch;
             extents = grown;
             endOffset = end;
@@ -183,25 +231,43 @@ final class RocksLog implements LogStorage {
     public LogSlice read(long offset, long limit, int maxBytes) throws IOException {
         Database database = enter();
         try {
-            RocksIterator each;
+            BatchCursor each;
             long end;
             lock.lock();
             try {
                 end = endOffset;
                 checkRange(offset, end);
-                each = database.rocks.newIterator(database.data());
+                each = new BatchCursor(database, entry.id, number, offset, end);
             } finally {
                 lock.unlock();
             }
             try (each) {
-                // The log may have been closed and deleted before the iterator was created.
+                // The log may have been closed and deleted before the cursor was created.
                 requireOpen();
-                return collect(each, offset, Math.min(limit, end), maxBytes);
+                LogSlice slice = collect(each, offset, Math.min(limit, end), maxBytes);
+                return each.isConsistent() ? slice : readLocked(database, offset, limit, maxBytes);
             }
         } catch (RocksDBException cause) {
             throw unreadable(offset, cause);
         } finally {
             engine.leave();
+        }
+    }
+
+    /** Repeats a read near damage, where a cursor would see concurrent removals of batches. */
+    private LogSlice readLocked(Database database, long offset, long limit, int maxBytes)
+            throws IOException, RocksDBException {
+        lock.lock();
+        try {
+            long end = endOffset;
+            checkRange(offset, end);
+            try (var each = new BatchCursor(database, entry.id, number, offset, end)) {
+                LogSlice slice = collect(each, offset, Math.min(limit, end), maxBytes);
+                requireOpen();
+                return slice;
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -219,62 +285,46 @@ final class RocksLog implements LogStorage {
         }
     }
 
-    private LogSlice collect(RocksIterator each, long offset, long limit, int maxBytes)
+    /** Returns the batches up to the limits, or up to a damaged range after the first batch. */
+    private LogSlice collect(BatchCursor each, long offset, long limit, int maxBytes)
             throws RocksDBException, CorruptLogException {
         var batches = new ArrayList<byte[]>();
         long base = offset;
         long next = Math.max(offset, limit);
         int bytes = 0;
-        for (each.seek(Keys.of(number, offset)); of(each, number); each.next()) {
-            long last = ByteBuffer.wrap(each.key()).getLong(Long.BYTES);
-            byte[] batch = each.value();
-            if (!Batches.sound(batch, last)) {
-                throw corrupt(last, "the batch fails its CRC or does not match its key");
+        try {
+            for (byte[] batch = each.next(); batch != null; batch = each.next()) {
+                long first = ByteBuffer.wrap(batch).getLong(BatchHeader.BASE_OFFSET);
+                if (first >= limit || (bytes > 0 && bytes + batch.length > maxBytes)) {
+                    break;
+                }
+                base = batches.isEmpty() ? first : base;
+                next = each.position();
+                bytes += batch.length;
+                batches.add(batch);
             }
-            long first = ByteBuffer.wrap(batch).getLong(BatchHeader.BASE_OFFSET);
-            if (first >= limit || (bytes > 0 && bytes + batch.length > maxBytes)) {
-                break;
+        } catch (CorruptLogException damaged) {
+            if (batches.isEmpty()) {
+                engine.metrics().corrupt().add(1);
+                throw damaged;
             }
-            base = batches.isEmpty() ? first : base;
-            next = last + 1;
-            bytes += batch.length;
-            batches.add(batch);
         }
-        each.status();
         return batches.isEmpty()
                 ? RocksSlice.empty(offset, next)
                 : RocksSlice.of(base, next, batches, bytes);
     }
 
-    private CorruptLogException corrupt(long lastOffset, @Nullable String why) {
-        engine.metrics().corrupt().add(1);
-        return new CorruptLogException(
-                "log "
-                        + name
-                        + ", RocksDB in 'db', batch that holds offset "
-                        + lastOffset
-                        + ": "
-                        + why
-                        + "; "
-                        + RocksEngine.REMEDY,
-                "db",
-                -1,
-                -1);
-    }
-
     /** Returns the exception for a failed read, which does not mark the database as failed. */
     private IOException unreadable(long offset, RocksDBException cause) {
-        return RocksEngine.corrupt(cause)
-                ? corrupt(offset, cause.getMessage())
-                : new IOException(
-                        "log "
-                                + name
-                                + ", RocksDB in 'db', read at offset "
-                                + offset
-                                + ": "
-                                + RocksEngine.message(cause)
-                                + "; the read can be retried; check the disk",
-                        cause);
+        return new IOException(
+                "log "
+                        + name
+                        + ", RocksDB in 'db', read at offset "
+                        + offset
+                        + ": "
+                        + RocksEngine.message(cause)
+                        + "; the read can be retried; check the disk",
+                cause);
     }
 
     @Override
@@ -375,13 +425,17 @@ final class RocksLog implements LogStorage {
             }
             LogExtents left = extents.copy();
             left.dropBelow(start);
-            if (left.firstBase() > extents.firstBase()) {
-                byte[] first = Keys.of(number, 0);
-                byte[] kept = Keys.of(number, left.firstBase());
+            byte[] first = Keys.of(number, 0);
+            byte[] kept = Keys.of(number, left.firstBase());
+            boolean deletes = left.firstBase() > extents.firstBase();
+            if (deletes) {
                 changes.deleteRange(database.data(), first, kept);
                 changes.deleteRange(database.extents(), first, kept);
             }
             apply(database, changes, left, start, endOffset);
+            if (deletes) {
+                engine.reclaimer().deleted(database, first, kept);
+            }
         } catch (RocksDBException cause) {
             throw failed(cause);
         } finally {

@@ -17,12 +17,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 
 /**
  * A key-value space in RocksDB. Each key is prefixed with the length and the name of the space, so
- * that spaces never overlap.
+ * that spaces never overlap. A space outlives a reopening of the database, but its snapshots do
+ * not.
  */
 final class RocksSpace implements KeyValueSpace {
     private static final Pattern NAME = Pattern.compile("[a-z0-9._-]{1,200}");
@@ -30,15 +32,18 @@ final class RocksSpace implements KeyValueSpace {
     private final RocksEngine engine;
     private final String name;
     private final byte[] prefix;
-    private final int generation;
     private final Set<State> states = ConcurrentHashMap.newKeySet();
     private volatile boolean open = true;
 
-    RocksSpace(RocksEngine engine, String name, byte[] prefix, int generation) {
+    /** The sequence number that the database must recover to have all completed writes. */
+    private final AtomicLong written = new AtomicLong();
+
+    private volatile boolean lostWrites;
+
+    RocksSpace(RocksEngine engine, String name, byte[] prefix) {
         this.engine = engine;
         this.name = name;
         this.prefix = prefix;
-        this.generation = generation;
     }
 
     /** Returns the prefix of all keys of a space. */
@@ -68,11 +73,31 @@ final class RocksSpace implements KeyValueSpace {
         return name;
     }
 
+    /** Called before a reopened database is used, with its last sequence number. */
+    void reopened(long recovered) {
+        if (recovered < written.get()) {
+            lostWrites = true;
+        }
+    }
+
     private Database enter() throws IOException {
+        return enter(RocksEngine.ANY_GENERATION);
+    }
+
+    private Database enter(int generation) throws IOException {
         if (!open) {
             throw new IllegalStateException("space " + name + " is closed");
         }
-        return engine.enter(generation, "space " + name);
+        Database database = engine.enter(generation, "space " + name);
+        if (lostWrites) {
+            engine.leave();
+            throw new IOException(
+                    "space "
+                            + name
+                            + " is outdated, because the disk lost writes when RocksDB in 'db'"
+                            + " failed; check the disk, and restart the broker");
+        }
+        return database;
     }
 
     private IOException failed(RocksDBException cause) {
@@ -113,8 +138,10 @@ final class RocksSpace implements KeyValueSpace {
                 add(database, changes, change);
             }
             database.write(changes);
+            long sequence = database.sequence();
             // Flush to the operating system, so that more state survives if the process is killed.
             database.flush(false);
+            written.accumulateAndGet(sequence, Math::max);
         } catch (RocksDBException cause) {
             throw failed(cause);
         } finally {
@@ -129,8 +156,12 @@ final class RocksSpace implements KeyValueSpace {
                     changes.put(database.spaces(), key(put.key()), put.value());
             case KeyValueBatch.Delete delete ->
                     changes.delete(database.spaces(), key(delete.key()));
-            case KeyValueBatch.DeleteRange range ->
+            case KeyValueBatch.DeleteRange range -> {
+                // An empty range takes a sequence number that no recovery finds, like a lost write.
+                if (!Arrays.equals(range.from(), range.to())) {
                     changes.deleteRange(database.spaces(), key(range.from()), end(range.to()));
+                }
+            }
         }
     }
 
@@ -154,7 +185,7 @@ final class RocksSpace implements KeyValueSpace {
     }
 
     /** Closes a native object, unless it was already closed with the database. */
-    private void giveBack(AbstractNativeReference reference) {
+    private void giveBack(AbstractNativeReference reference, int generation) {
         try {
             Database database = engine.enter(generation, "space " + name);
             try {
@@ -172,6 +203,7 @@ final class RocksSpace implements KeyValueSpace {
      * are in use.
      */
     private final class State implements Snapshot {
+        private final int generation = engine.generation();
         private final org.rocksdb.Snapshot seen;
         private final ReadOptions options;
         private final Set<Place> places = ConcurrentHashMap.newKeySet();
@@ -192,7 +224,7 @@ final class RocksSpace implements KeyValueSpace {
                 if (ended) {
                     throw new IllegalStateException("a snapshot of space " + name + " is closed");
                 }
-                Database database = RocksSpace.this.enter();
+                Database database = RocksSpace.this.enter(generation);
                 entered = true;
                 return database;
             } finally {
@@ -241,7 +273,7 @@ final class RocksSpace implements KeyValueSpace {
                     states.remove(this);
                     places.forEach(Place::close);
                     release();
-                    giveBack(options);
+                    giveBack(options, generation);
                 }
             } finally {
                 use.unlock();
@@ -344,7 +376,7 @@ final class RocksSpace implements KeyValueSpace {
                 if (!ended) {
                     ended = true;
                     state.places.remove(this);
-                    giveBack(each);
+                    giveBack(each, state.generation);
                 }
             } finally {
                 state.use.unlock();

@@ -27,7 +27,12 @@ public final class RocksStorageProvider implements StorageEngineProvider {
                         RocksSettings.of(context),
                         context.clock(),
                         context.metrics());
-        engine.openIfPresent();
+        try {
+            engine.start(context.scheduler());
+        } catch (IOException | RuntimeException failure) {
+            engine.close();
+            throw failure;
+        }
         return engine;
     }
 }

@@ -70,7 +70,7 @@ final class StorageCommands {
             name = "check",
             description =
                     "Reads everything back and names what is damaged, while the broker goes on."
-                            + " Exit code 1: there is damage, or a directory cannot be read.")
+                        + " Exit code 1: there is damage, or a directory or engine cannot be read.")
     static final class Check extends BrokerCommand {
         @Parameters(
                 paramLabel = "ENGINE",
@@ -80,20 +80,32 @@ final class StorageCommands {
 
         @Override
         void run(ControlClient broker) {
-            int problems = 0;
-            if (!engine.isEmpty()) {
-                problems = check(broker, engine);
-            } else {
-                for (JsonNode row : broker.get("/storage").path("engines")) {
-                    if (row.path("checkable").asBoolean()) {
-                        problems += check(broker, text(row, "engine"));
-                    }
-                }
-            }
+            int problems = engine.isEmpty() ? checkAll(broker) : check(broker, engine);
             if (problems > 0) {
                 throw CommandFailure.refused(
                         problems + " damaged or not checked; the listed data is not served");
             }
+        }
+
+        private int checkAll(ControlClient broker) {
+            JsonNode storage = broker.get("/storage");
+            int problems = 0;
+            for (JsonNode row : storage.path("engines")) {
+                String name = text(row, "engine");
+                if (row.path("checkable").asBoolean()) {
+                    problems += check(broker, name);
+                } else {
+                    out().println(name + " was not checked: the engine has no check");
+                }
+            }
+            for (JsonNode name : storage.path("missingEngines")) {
+                out().println(
+                                name.asText()
+                                        + " was not checked: topics need the engine, but it is not"
+                                        + " running");
+                problems++;
+            }
+            return problems;
         }
 
         private int check(ControlClient broker, String name) {

@@ -21,6 +21,8 @@ import com.rabbitmq.client.MessageProperties;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.runtime.Heap;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topics.TopicSpec;
 import io.mortise.spi.runtime.StorageFile;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.ForwardingFileLayer;
@@ -71,6 +73,7 @@ final class AlarmsTest {
 
     @TempDir private Path data;
     private EmbeddedBroker broker;
+    private String failingFile = "commit/";
 
     private record Result(int exitCode, String output) {}
 
@@ -99,7 +102,7 @@ final class AlarmsTest {
 
                                     @Override
                                     protected StorageFile around(StorageFile file) {
-                                        return file.path().contains("commit/")
+                                        return file.path().contains(failingFile)
                                                 ? failing(file)
                                                 : file;
                                     }
@@ -191,6 +194,27 @@ final class AlarmsTest {
         factory.setHost("127.0.0.1");
         factory.setPort(broker.port("amqp"));
         return factory.newConnection();
+    }
+
+    @Test
+    void aFailedSessionIndexIsReportedAndRecovers() throws Exception {
+        failingFile = "forced";
+        broker = builder().config("state: {index: rocksdb}").start();
+        Mqtt5BlockingClient sleeper = mqtt("sleeper");
+        resume(sleeper);
+        sleeper.disconnect();
+
+        forcesFail.set(true);
+        var topic =
+                new TopicSpec(
+                        TenantId.DEFAULT, "tiny", 1, Map.of("storage.engine", "rocksdb"), false);
+        broker.broker().topics().create(topic).toCompletableFuture().join();
+        awaitAlarm("write-failed", "space sessions is unavailable");
+
+        forcesFail.set(false);
+        awaitNoAlarm();
+        assertThat(sleeper.connectWith().cleanStart(false).send().isSessionPresent()).isTrue();
+        sleeper.disconnect();
     }
 
     @Test

@@ -63,6 +63,34 @@ class StorageCheckTest {
         }
     }
 
+    @Test
+    void namesEveryEngineThatItCannotCheck() throws Exception {
+        try (var broker =
+                EmbeddedBroker.builder(data)
+                        .plugins(
+                                "storage-segment",
+                                "storage-memory",
+                                "storage-rocksdb",
+                                "protocol-kafka")
+                        .start()) {
+            assertThat(mortise("topic", "create", "orders", "--config", "storage.engine=rocksdb"))
+                    .isZero();
+            write(broker);
+            assertThat(mortise("storage", "check")).as(out.toString()).isZero();
+            assertThat(out.toString())
+                    .containsPattern("rocksdb: [0-9]+ logs, [0-9]{7,} bytes checked, no damage")
+                    .contains("memory was not checked");
+            assertThat(broker.administration().health().alarms())
+                    .noneMatch(it -> it.name().equals("engine-missing"));
+        }
+        try (var broker = start()) {
+            assertThat(mortise("storage", "check")).as(out.toString()).isEqualTo(1);
+            assertThat(out.toString()).contains("rocksdb was not checked: topics need the engine");
+            assertThat(broker.administration().health().alarms())
+                    .anyMatch(it -> it.name().equals("engine-missing"));
+        }
+    }
+
     /** What a reader is told names the topic and a remedy, and no id or file. */
     private static void assertRefusedInPlainWords(EmbeddedBroker broker) {
         Partition partition =

@@ -33,6 +33,7 @@ final class PublicHealth {
             case "disk-full" -> summary("a disk is full");
             case "write-failed" -> summary("a write to a disk has failed");
             case "directory-offline" -> summary("a log directory is out of service");
+            case "engine-missing" -> summary("a storage engine that topics need is not running");
             case "data-damaged" -> summary("stored data is damaged");
             case "old-transaction" -> summary("a transaction has been open for a long time");
             case "source-incomplete" ->

@@ -59,6 +59,7 @@ public final class StorageRoutes {
     Object storage() {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("engines", engines());
+        all.put("missingEngines", logs.missingEngines());
         all.put("directories", directories());
         return all;
     }

@@ -2298,6 +2298,10 @@ paths:
                         durabilities: {type: array, items: {type: string}}
                         logs: {type: integer}
                         checkable: {type: boolean}
+                  missingEngines:
+                    description: The engines that partitions need but that are not running.
+                    type: array
+                    items: {type: string}
                   directories:
                     type: array
                     items:

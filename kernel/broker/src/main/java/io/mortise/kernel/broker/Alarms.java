@@ -58,6 +58,7 @@ final class Alarms implements AutoCloseable {
         DISK_FULL,
         WRITE_FAILED,
         DIRECTORY_OFFLINE,
+        ENGINE_MISSING,
         DATA_DAMAGED,
         MEMORY_PRESSURE,
         PLUGIN_FAILED,
@@ -140,6 +141,7 @@ final class Alarms implements AutoCloseable {
                     case WRITE_FAILED ->
                             Stream.concat(logs.failedWrites().stream(), ofCluster(kind));
                     case DIRECTORY_OFFLINE -> logs.outOfService().stream();
+                    case ENGINE_MISSING -> logs.missingEngines().stream().map(this::missingEngine);
                     case DATA_DAMAGED -> damage();
                     case MEMORY_PRESSURE -> memoryPressure.stream();
                     case PLUGIN_FAILED -> failedPlugins();
@@ -177,6 +179,11 @@ final class Alarms implements AutoCloseable {
         return ofCluster.get().stream()
                 .filter(it -> it.name().equals(kind.label()))
                 .map(Alarm::message);
+    }
+
+    private String missingEngine(String engine) {
+        return "storage engine '%s' is not running, so %d partitions are unavailable. Install or start its plugin; 'mortise plugin list' shows its state"
+                .formatted(engine, logs.keptBy(engine).size());
     }
 
     private Stream<String> damage() {

@@ -416,7 +416,15 @@ public final class LogHost implements AutoCloseable {
      * @throws RefusedException if the engine is not running or has no persistent key-value spaces
      */
     public KeyValueSpace openSpace(String engine, String name) throws IOException {
-        return requireSpaces(engine).openSpace(name);
+        return running(engine).writer().disk().monitor(requireSpaces(engine).openSpace(name));
+    }
+
+    private HostedEngine running(String engine) {
+        HostedEngine hosted = engines.primary(engine);
+        if (hosted == null) {
+            throw HostedEngines.absent(engine).asException();
+        }
+        return hosted;
     }
 
     /**
@@ -425,11 +433,7 @@ public final class LogHost implements AutoCloseable {
      * @throws RefusedException if it is not running or has none
      */
     public KeyValueSpaces requireSpaces(String engine) {
-        HostedEngine hosted = engines.primary(engine);
-        if (hosted == null) {
-            throw HostedEngines.absent(engine).asException();
-        }
-        if (!(hosted.engine() instanceof KeyValueSpaces spaces) || !spaces.persistent()) {
+        if (!(running(engine).engine() instanceof KeyValueSpaces spaces) || !spaces.persistent()) {
             throw new RefusedException(
                     Reason.UNSUPPORTED,
                     "Storage engine "
@@ -437,6 +441,16 @@ public final class LogHost implements AutoCloseable {
                             + " keeps no ordered keys (it has no persistent key-value store)");
         }
         return spaces;
+    }
+
+    /** Returns the sorted names of the engines that partitions need but that are not running. */
+    public List<String> missingEngines() {
+        return logs.values().stream()
+                .flatMap(log -> log.control().generations().neededEngines())
+                .distinct()
+                .filter(engine -> engines.primary(engine) == null)
+                .sorted()
+                .toList();
     }
 
     /** Returns the partitions that need an engine and therefore prevent its removal. */

@@ -5,6 +5,7 @@ package io.mortise.kernel.partition.core;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.storage.DiskSpace;
+import io.mortise.spi.storage.KeyValueSpace;
 import io.mortise.spi.storage.StorageEngine;
 
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class DiskGuard {
     private volatile boolean full;
     private volatile boolean closed;
     private volatile @Nullable Failure failure;
+    private volatile @Nullable Failure spaceFailure;
 
     /** Used only by the writer's thread. */
     private long bytesUntilCheck;
@@ -77,9 +79,26 @@ public final class DiskGuard {
         return replication == null ? null : replication.fullDisk();
     }
 
-    /** Describes the last write if it failed in the last few seconds; otherwise returns null. */
+    /** Returns a view of one of the engine's spaces whose failures {@link #recentFailure} shows. */
+    public KeyValueSpace monitor(KeyValueSpace keys) {
+        return new MonitoredSpace(keys, this);
+    }
+
+    /** Records the failure of a space, which a successful round of the writer does not clear. */
+    void spaceFailed(IOException cause) {
+        spaceFailure = new Failure(String.valueOf(cause.getMessage()), clock.nanoTime());
+    }
+
+    /**
+     * Describes the last write, or a use of a space, if it failed in the last few seconds;
+     * otherwise returns null.
+     */
     public @Nullable String recentFailure() {
-        Failure last = failure;
+        String write = describeIfRecent(failure);
+        return write != null ? write : describeIfRecent(spaceFailure);
+    }
+
+    private @Nullable String describeIfRecent(@Nullable Failure last) {
         return last == null || clock.nanoTime() - last.nanos > FAILURE_VISIBLE_NANOS
                 ? null
                 : "storage-%s cannot write to %s: %s".formatted(engineName, directory, last.cause);

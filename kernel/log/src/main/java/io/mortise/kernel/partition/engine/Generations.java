@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Opens, creates and deletes the logs that make up one partition. A log is recorded in the
@@ -77,10 +78,15 @@ public final class Generations {
 
     /** Returns true if the partition cannot be read without {@code engine}. Thread-safe. */
     public boolean needs(String engine) {
+        return neededEngines().anyMatch(engine::equals);
+    }
+
+    /** Returns the engine of each generation that has records. Thread-safe. */
+    public Stream<String> neededEngines() {
         GenerationList known = list;
         return known == null
-                ? log.settings().engine().equals(engine)
-                : known.live().stream().anyMatch(it -> it.engine().equals(engine));
+                ? Stream.of(log.settings().engine())
+                : known.live().stream().map(it -> it.engine());
     }
 
     /** Returns true if the list in memory is known to match the file. */

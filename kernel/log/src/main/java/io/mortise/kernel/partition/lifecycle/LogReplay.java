@@ -63,6 +63,14 @@ final class LogReplay {
         // A snapshot beyond the log's end covers batches that were lost, for example unforced ones
         // in a power failure.
         boolean usable = saved != null && saved.offset() <= end;
+        if (saved != null && !usable) {
+            LOG.warn(
+                    "{} ends at offset {}, but once reached offset {}. The records in between were"
+                            + " lost or truncated, and their offsets will be assigned again",
+                    log,
+                    end,
+                    saved.offset());
+        }
         PartitionState state = usable ? saved : PartitionState.empty(start);
         if (state.offset() < start) {
             // Their markers may be among the deleted records that the replay cannot read. A

@@ -111,6 +111,13 @@ final class StorageCommands {
         private int check(ControlClient broker, String name) {
             JsonNode found = broker.send("POST", "/storage/" + encoded(name) + "/check", null);
             JsonNode problems = found.path("problems");
+            JsonNode unchecked = found.path("unchecked");
+            boolean unused = found.path("logs").asInt() == 0;
+            if (engine.isEmpty() && unused && problems.isEmpty() && unchecked.isEmpty()) {
+                // "no damage" from an unused engine would mislead scripts that search for it.
+                out().println(name + ": no logs");
+                return 0;
+            }
             problems.forEach(problem -> out().println(line(problem)));
             out().println(
                             "%s: %s logs, %s bytes checked, %s"
@@ -121,7 +128,6 @@ final class StorageCommands {
                                             problems.isEmpty()
                                                     ? "no damage"
                                                     : problems.size() + " damaged"));
-            JsonNode unchecked = found.path("unchecked");
             unchecked.forEach(
                     it ->
                             out().println(

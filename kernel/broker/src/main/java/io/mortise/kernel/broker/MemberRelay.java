@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,6 +58,7 @@ final class MemberRelay implements AutoCloseable {
 
     private final ClusterNode cluster;
     private final BrokerConfig config;
+    private final long electionTimeoutNanos;
     private final Listeners listeners;
     private final Scheduler scheduler;
     private final BooleanSupplier ready;
@@ -73,6 +75,7 @@ final class MemberRelay implements AutoCloseable {
     private List<Protocol> encoded = List.of();
     private String encodedText = "[]";
     private int checks;
+    private long leaderlessNanos;
     private int leader = -1;
     private long term = -1;
     private boolean active;
@@ -93,6 +96,9 @@ final class MemberRelay implements AutoCloseable {
             BooleanSupplier ready) {
         this.cluster = cluster;
         this.config = config;
+        this.electionTimeoutNanos =
+                TimeUnit.MILLISECONDS.toNanos(
+                        Objects.requireNonNull(config.cluster()).electionTimeoutMillis());
         this.listeners = listeners;
         this.scheduler = scheduler;
         this.ready = ready;
@@ -139,6 +145,12 @@ final class MemberRelay implements AutoCloseable {
         GroupStatus group = cluster.group();
         Member target = cluster.members().roster().find(group.leader());
         int targetId = target == null ? -1 : target.nodeId();
+        // A follower forgets the leader while it asks for pre-votes, for example after a pause. If
+        // the next heartbeat arrives in the same term, the clients keep their connections.
+        leaderlessNanos = group.leader() < 0 ? leaderlessNanos + CHECK_NANOS : 0;
+        if (group.leader() < 0 && group.term() == term && leaderlessNanos <= electionTimeoutNanos) {
+            return;
+        }
         if (targetId != leader || group.term() != term) {
             leader = targetId;
             term = group.term();

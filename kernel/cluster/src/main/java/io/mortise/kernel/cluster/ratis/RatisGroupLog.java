@@ -162,6 +162,7 @@ public final class RatisGroupLog implements GroupLog {
         var sync = new LogDirectorySync(files, folder.path(), segments);
         var backlog = new ApplyBacklog(applied.index());
         var machine = new ListenerStateMachine(applied, listener, sync, backlog, clock);
+        var grace = new PauseGrace(clock, electionTimeoutMillis);
         var gate =
                 new RequestGate(
                         groupId,
@@ -169,6 +170,7 @@ public final class RatisGroupLog implements GroupLog {
                         backlog,
                         votes,
                         lease,
+                        grace,
                         failure -> machine.notifyLogFailed(rootCause(failure), null));
         var sockets = new ServerSockets();
         RaftServer server = null;
@@ -219,6 +221,7 @@ public final class RatisGroupLog implements GroupLog {
         tasks =
                 List.of(
                         repeat(this::watch, WATCH_NANOS),
+                        repeat(_ -> grace.tick(), PauseGrace.TICK_NANOS),
                         repeat(this::updateVoteRestriction, WATCH_NANOS),
                         repeat(now -> eviction.run(now.division()), WATCH_NANOS),
                         repeat(this::saveTerm, 2 * WATCH_NANOS),

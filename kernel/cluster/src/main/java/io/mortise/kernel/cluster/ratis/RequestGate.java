@@ -46,6 +46,7 @@ final class RequestGate {
     private final ApplyBacklog backlog;
     private final VoteRestriction votes;
     private final LeaderLease lease;
+    private final PauseGrace grace;
     private final Consumer<Throwable> onFailure;
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -63,12 +64,14 @@ final class RequestGate {
             ApplyBacklog backlog,
             VoteRestriction votes,
             LeaderLease lease,
+            PauseGrace grace,
             Consumer<Throwable> onFailure) {
         this.groupId = groupId;
         this.sync = sync;
         this.backlog = backlog;
         this.votes = votes;
         this.lease = lease;
+        this.grace = grace;
         this.onFailure = onFailure;
     }
 
@@ -96,6 +99,7 @@ final class RequestGate {
     CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer server, AppendEntriesRequestProto request) throws IOException {
         RaftServer.Division division = server.getDivision(groupId);
+        grace.heardFromLeader();
         lock.lock();
         try {
             return request.getEntriesCount() == 0
@@ -167,7 +171,7 @@ final class RequestGate {
             return voteAsNewMember(division, request);
         }
         if (!votes.allows(TermIndex.valueOf(request.getCandidateLastEntry()))
-                || (request.getPreVote() && lease.mayBeGrantedEarlier())) {
+                || (request.getPreVote() && (lease.mayBeGrantedEarlier() || grace.isActive()))) {
             return deny(server, request);
         }
         RequestVoteReplyProto reply;

@@ -10,11 +10,17 @@ import java.util.List;
  * One process of a run.
  *
  * @param name unique within the run, and usable as a file name
- * @param group the name of the package or module that was divided into this job and others
+ * @param area the name of the package or module that was divided into this job and others
  * @param directory the working directory
  * @param testClasses the number of results that the process must write
  */
-record Job(String name, String group, Path directory, List<String> command, int testClasses) {
+record Job(
+        String name,
+        String area,
+        Path directory,
+        List<String> command,
+        int testClasses,
+        boolean startsCluster) {
     static Path log(Path reports, String name) {
         return reports.resolve(name + ".log");
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,8 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Runs jobs in their order and prints a line when each one ends. Many tests mostly wait for servers
  * and timers, so the pool starts further jobs, up to a maximum, while the processors are idle. Jobs
- * of one group have the same needs, such as the CPU for several clusters, so they run at the same
- * time only when no other job is left.
+ * of one area have the same needs, so they run at the same time only when no other job is left.
  */
 final class JobPool {
     private static final double BUSY_CPU_LOAD = 0.85;
@@ -37,6 +37,8 @@ final class JobPool {
 
     /** Jobs that were waiting may all become busy at once, and clients' timeouts must then hold. */
     private static final int MAX_JOBS_PER_PROCESSOR = 2;
+
+    private static final int PROCESSORS_PER_CLUSTER = 2;
 
     /**
      * Linux divides the CPU evenly between sessions (autogroups). Without a session for each job, a
@@ -73,32 +75,51 @@ final class JobPool {
             var completed = new ExecutorCompletionService<JobResult>(threads);
             List<Job> waiting = new ArrayList<>(jobs);
             var running = new IdentityHashMap<Future<JobResult>, Job>();
+            int processors = SYSTEM.getAvailableProcessors();
+            boolean idle = false;
             while (!waiting.isEmpty()) {
-                while (running.size() >= Math.min(maxJobs, SYSTEM.getAvailableProcessors() + 1)) {
+                int limit = idle ? maxJobs : Math.min(maxJobs, processors + 1);
+                Optional<Job> next = next(waiting, running.values(), processors);
+                if (next.isPresent() && running.size() < limit) {
+                    Job job = next.get();
+                    waiting.remove(job);
+                    results.add(completed.submit(() -> run(job, jobs.size())));
+                    running.put(results.getLast(), job);
+                    idle = false;
+                } else {
                     SYSTEM.getCpuLoad(); // The next call measures from here.
                     Future<JobResult> done =
                             completed.poll(SAMPLE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                    if (done != null) {
-                        running.remove(done);
-                    } else if (running.size() < maxJobs && SYSTEM.getCpuLoad() < BUSY_CPU_LOAD) {
-                        break;
-                    }
+                    running.remove(done);
+                    idle = done == null && SYSTEM.getCpuLoad() < BUSY_CPU_LOAD;
                 }
-                Job job = next(waiting, running.values());
-                waiting.remove(job);
-                results.add(completed.submit(() -> run(job, jobs.size())));
-                running.put(results.getLast(), job);
             }
         }
         return results.stream().map(Future::resultNow).toList();
     }
 
-    /** Returns the first waiting job whose group has no running job, or else the first of all. */
-    static Job next(List<Job> waiting, Collection<Job> running) {
-        return waiting.stream()
-                .filter(job -> running.stream().noneMatch(it -> it.group().equals(job.group())))
+    /**
+     * Returns the job to start next, or nothing if one must end first. A cluster that waits for an
+     * election or a disk only seems idle, so beside one there is at most one job for each
+     * processor.
+     */
+    static Optional<Job> next(List<Job> waiting, Collection<Job> running, int processors) {
+        long clusters = running.stream().filter(Job::startsCluster).count();
+        boolean clusterMayStart = clusters < Math.max(1, processors / PROCESSORS_PER_CLUSTER);
+        List<Job> allowed =
+                waiting.stream().filter(job -> clusterMayStart || !job.startsCluster()).toList();
+        return allowed.stream()
+                .filter(
+                        job ->
+                                job.startsCluster()
+                                        || running.stream()
+                                                .noneMatch(it -> it.area().equals(job.area())))
                 .findFirst()
-                .orElse(waiting.getFirst());
+                .or(() -> allowed.stream().findFirst())
+                .filter(
+                        job ->
+                                running.size() < processors
+                                        || (clusters == 0 && !job.startsCluster()));
     }
 
     private JobResult run(Job job, int total) throws IOException, InterruptedException {

@@ -8,13 +8,21 @@ package io.mortise.runner;
  * @param tier which tests of the selected classes run
  * @param deep whether deep tests run too, and randomized tests use more cases
  * @param strict whether a failed class fails the run without a second run
+ * @param rounds how often the tests run
  */
-record RunOptions(Tier tier, boolean deep, boolean strict) {
+record RunOptions(Tier tier, boolean deep, boolean strict, Shard shard, int rounds) {
     /** Divides the tests by the JUnit tag {@code system}. */
     enum Tier {
         DEFAULT,
         SYSTEM,
         BOTH
+    }
+
+    /** Returns true if {@link #tagExpression} is known to match no test of a class. */
+    boolean excludes(TestClass test) {
+        return !deep
+                && (test.declaresTag("deep")
+                        || (tier == Tier.DEFAULT && test.declaresTag("system")));
     }
 
     /** Returns the JUnit tag expression that matches the tests of this run. */

@@ -30,6 +30,9 @@ final class Summary {
     private static final Pattern NEXT_EVENT =
             Pattern.compile(TestJvm.FAILED + "|" + TestJvm.RUNNING + "|Passed in ");
 
+    /** Begins the line that the test kit's {@code Seeds} prints. */
+    private static final String SEED_LINE = "To repeat the random choices: ";
+
     private final RunResult run;
     private final List<ClassResult> classes;
     private final PrintStream out;
@@ -63,6 +66,19 @@ final class Summary {
                 failed.size(),
                 sum(ClassResult::skipped),
                 flaky.isEmpty() ? "" : ", " + flaky.size() + " flaky");
+    }
+
+    /** Prints how often each class failed. A round has no result for it if its JVM ended early. */
+    void printRounds(List<String> classNames, int rounds) {
+        for (String name : classNames) {
+            List<ClassResult> results =
+                    classes.stream().filter(it -> it.name().equals(name)).toList();
+            long failed = results.stream().filter(it -> it.failed() > 0).count();
+            int missing = rounds - results.size();
+            out.printf(
+                    "%s failed in %d of %d rounds%s%n",
+                    name, failed, rounds, missing > 0 ? ", and has no result in " + missing : "");
+        }
     }
 
     private int sum(ToIntFunction<ClassResult> count) {
@@ -154,6 +170,7 @@ final class Summary {
                                 .toList());
             }
         }
+        lines.stream().filter(line -> line.startsWith(SEED_LINE)).distinct().forEach(out::println);
         if (!job.processFailure().isEmpty()) {
             lines.subList(Math.max(0, lines.size() - MAX_LINES_PER_PROCESS), lines.size())
                     .forEach(out::println);

@@ -23,9 +23,11 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The main class of a test JVM. It runs test classes one after the other and appends a {@link
@@ -45,6 +47,16 @@ public final class TestJvm {
     /** Tests may replace {@code System.out}. */
     private static final PrintStream LOG = System.out;
 
+    /** After this time, JUnit interrupts a test that has no {@code @Timeout} of its own. */
+    private static final Duration TIMEOUT =
+            Duration.ofSeconds(
+                    Long.getLong(
+                            "mortise.test.timeoutSeconds",
+                            Boolean.getBoolean("mortise.deep") ? 7_200 : 600));
+
+    /** After this time, a test that is still running ends the JVM. */
+    private static final Duration HANG_LIMIT = TIMEOUT.multipliedBy(3).dividedBy(2);
+
     private TestJvm() {}
 
     public static void main(String[] arguments) {
@@ -53,32 +65,50 @@ public final class TestJvm {
         try (LauncherSession session = LauncherFactory.openSession()) {
             Launcher launcher = session.getLauncher();
             for (String name : List.of(arguments).subList(2, arguments.length)) {
-                append(Path.of(arguments[0]), run(launcher, name, arguments[1]));
+                run(launcher, name, arguments[1], Path.of(arguments[0]));
             }
         } catch (RuntimeException | Error e) {
             status = 1;
             e.printStackTrace(LOG);
         } finally {
-            // Threads and processes that a test left behind must not outlive the job.
-            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-            System.exit(status);
+            killChildren();
+            System.exit(status); // Also ends the threads that a test left behind.
         }
     }
 
-    private static ClassResult run(Launcher launcher, String name, String tagExpression) {
+    private static void killChildren() {
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private static void run(Launcher launcher, String name, String tagExpression, Path results) {
         var request =
                 LauncherDiscoveryRequestBuilder.request()
                         .selectors(DiscoverySelectors.selectClass(name))
-                        .filters(TagFilter.includeTags(tagExpression));
+                        .filters(TagFilter.includeTags(tagExpression))
+                        .configurationParameter(
+                                "junit.jupiter.execution.timeout.default",
+                                TIMEOUT.toSeconds() + "s")
+                        .configurationParameter(
+                                "junit.jupiter.execution.timeout.threaddump.enabled", "true");
         LOG.println(RUNNING + name);
         var counter = new Counter(name);
-        long startNanos = System.nanoTime();
-        long startCpuMillis = CpuTime.millis();
-        launcher.execute(request.build(), counter);
+        Thread runner = Thread.currentThread();
+        try (var watchdog =
+                new Watchdog(HANG_LIMIT, LOG, test -> abort(test, runner, counter, results))) {
+            launcher.execute(request.build(), counter, watchdog);
+        }
         Thread.interrupted(); // A test that timed out leaves the flag set.
-        return counter.result(
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
-                Math.max(0, CpuTime.millis() - startCpuMillis));
+        append(results, counter.result());
+    }
+
+    /** Reports a test that hangs, and ends the JVM without shutdown hooks, which may hang too. */
+    private static void abort(TestIdentifier test, Thread runner, Counter counter, Path results) {
+        var hang = new TimeoutException("still running after " + HANG_LIMIT.toSeconds() + " s");
+        hang.setStackTrace(runner.getStackTrace());
+        counter.executionFinished(test, TestExecutionResult.failed(hang));
+        append(results, counter.result());
+        killChildren();
+        Runtime.getRuntime().halt(1);
     }
 
     private static void append(Path file, ClassResult result) {
@@ -98,6 +128,8 @@ public final class TestJvm {
 
         private final String className;
         private final List<ClassResult.Failure> failures = new ArrayList<>();
+        private final long startNanos = System.nanoTime();
+        private final long startCpuMillis = CpuTime.millis();
         private int passed;
         private int skipped;
         private long testStartNanos;
@@ -161,7 +193,9 @@ public final class TestJvm {
             return line.substring(0, Math.min(line.length(), MAX_TEXT_LENGTH));
         }
 
-        synchronized ClassResult result(long wallMillis, long cpuMillis) {
+        synchronized ClassResult result() {
+            long wallMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+            long cpuMillis = Math.max(0, CpuTime.millis() - startCpuMillis);
             return new ClassResult(
                     className, passed, skipped, wallMillis, cpuMillis, List.copyOf(failures));
         }

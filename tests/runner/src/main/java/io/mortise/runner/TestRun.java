@@ -11,6 +11,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,9 @@ import java.util.Map;
  *   <li>{@code checks MODULE...}: only the static checks, after Maven has run the tests
  * </ul>
  *
- * <p>The system properties {@code mortise.system}, {@code mortise.deep}, {@code mortise.strict} and
- * {@code mortise.jobs} carry the options of the same names.
+ * <p>The system properties {@code mortise.system}, {@code mortise.deep}, {@code mortise.strict},
+ * {@code mortise.shard}, {@code mortise.repeat}, {@code mortise.seed} and {@code mortise.jobs}
+ * carry the options of the same names.
  */
 public final class TestRun {
     private static final Duration JOB_TIME_LIMIT = Duration.ofMinutes(25);
@@ -53,7 +55,9 @@ public final class TestRun {
                 new RunOptions(
                         tier(arguments[1]),
                         Boolean.getBoolean("mortise.deep"),
-                        Boolean.getBoolean("mortise.strict"));
+                        Boolean.getBoolean("mortise.strict"),
+                        Shard.parse(System.getProperty("mortise.shard", "1/1")),
+                        Integer.getInteger("mortise.repeat", 1));
         if (options.tier() == Tier.SYSTEM) {
             selection = new Selection(List.of(), selection.tests()); // No static checks.
         }
@@ -85,27 +89,35 @@ public final class TestRun {
     static boolean run(Path root, Selection selection, RunOptions options, PrintStream out)
             throws IOException, InterruptedException {
         Path reports = emptyFolder(root.resolve("target/test-reports"));
-        var planner = new JobPlanner(root, reports, options);
+        var planner = new JobPlanner(root, reports, selection, options);
         int maxJobs = Integer.getInteger("mortise.jobs", JobPool.defaultMaxJobs());
         out.printf(
                 "Checking %d modules and running the tests tagged '%s', up to %d jobs at a time."
                         + " Logs: %s%n",
                 selection.checked().size(), options.tagExpression(), maxJobs, reports);
         Duration timeLimit = options.deep() ? DEEP_JOB_TIME_LIMIT : JOB_TIME_LIMIT;
-        List<JobResult> jobs =
-                new JobPool(reports, maxJobs, timeLimit, out).run(planner.plan(selection));
+        List<JobResult> jobs = new ArrayList<>();
+        for (int round = 1; round <= options.rounds(); round++) {
+            jobs.addAll(new JobPool(reports, maxJobs, timeLimit, out).run(planner.plan(round)));
+        }
         Map<ClassResult, JobResult> reruns = new LinkedHashMap<>();
-        if (!options.strict() && failedClasses(jobs) <= MAX_FAILED_CLASSES_FOR_RERUN) {
+        if (!options.strict()
+                && options.rounds() == 1
+                && failedClasses(jobs) <= MAX_FAILED_CLASSES_FOR_RERUN) {
             for (JobResult job : jobs) {
                 for (ClassResult failed : job.classesToRerun()) {
-                    Job rerun = planner.rerun(selection, job.name(), failed.name());
+                    Job rerun = planner.rerun(job.name(), failed.name());
                     var pool = new JobPool(reports, 1, timeLimit, out);
                     reruns.put(failed, pool.run(List.of(rerun)).getFirst());
                 }
             }
         }
         var result = new RunResult(jobs, reruns);
-        new Summary(result, out).print();
+        var summary = new Summary(result, out);
+        summary.print();
+        if (options.rounds() > 1) {
+            summary.printRounds(planner.classNames(), options.rounds());
+        }
         if (!result.succeeded()) {
             return false;
         }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-@Tag("system")
 final class JobPoolTest {
     private final Path folder;
 
@@ -27,19 +25,41 @@ final class JobPoolTest {
         this.folder = folder;
     }
 
-    private Job job(String name, String group, String... command) {
-        return new Job(name, group, folder, List.of(command), 0);
+    private Job job(String name, String area, String... command) {
+        return new Job(name, area, folder, List.of(command), 0, area.equals("clusters"));
     }
 
     @Test
-    void jobsOfOneGroupRunTogetherOnlyWhenNoOtherJobIsLeft() {
-        Job first = job("cluster-1", "cluster");
-        Job second = job("cluster-2", "cluster");
+    void jobsOfOneAreaRunTogetherOnlyWhenNoOtherJobIsLeft() {
+        Job first = job("kafka-1", "kafka");
+        Job second = job("kafka-2", "kafka");
         Job other = job("mqtt", "mqtt");
 
-        assertThat(JobPool.next(List.of(second, other), List.of(first))).isEqualTo(other);
-        assertThat(JobPool.next(List.of(second, other), List.of())).isEqualTo(second);
-        assertThat(JobPool.next(List.of(second), List.of(first, other))).isEqualTo(second);
+        assertThat(JobPool.next(List.of(second, other), List.of(first), 2)).contains(other);
+        assertThat(JobPool.next(List.of(second, other), List.of(), 2)).contains(second);
+        assertThat(JobPool.next(List.of(second), List.of(first, other), 2)).contains(second);
+    }
+
+    @Test
+    void oneClusterRunsForEveryTwoProcessors() {
+        Job first = job("clusters-1", "clusters");
+        Job second = job("clusters-2", "clusters");
+        Job other = job("mqtt", "mqtt");
+
+        assertThat(JobPool.next(List.of(first), List.of(), 1)).contains(first);
+        assertThat(JobPool.next(List.of(second), List.of(first), 3)).isEmpty();
+        assertThat(JobPool.next(List.of(second, other), List.of(first), 2)).contains(other);
+        assertThat(JobPool.next(List.of(second, other), List.of(first), 4)).contains(second);
+    }
+
+    @Test
+    void aClusterNeverRunsWithMoreJobsThanProcessors() {
+        Job cluster = job("clusters", "clusters");
+        Job mqtt = job("mqtt", "mqtt");
+        Job kafka = job("kafka", "kafka");
+
+        assertThat(JobPool.next(List.of(kafka), List.of(cluster, mqtt), 2)).isEmpty();
+        assertThat(JobPool.next(List.of(cluster), List.of(kafka, mqtt), 2)).isEmpty();
     }
 
     @Test

@@ -42,6 +42,7 @@ final class SampleTree {
                 """
                         .formatted(String.join("", modules)));
         write(name + "/pom.xml", "<project/>");
+        write(TestCosts.FILE, "");
         write(
                 name + "/target/test-class-path",
                 Stream.concat(
@@ -73,7 +74,7 @@ final class SampleTree {
                 test(
                         module,
                         "sample." + name,
-                        "package sample; import org.junit.jupiter.api.*; %s class %s { %s }"
+                        "package sample; import org.junit.jupiter.api.*; %n%s%nclass %s { %s }"
                                 .formatted(annotations, name, members));
         String classes = root.resolve(module + "/target/test-classes").toString();
         int status =

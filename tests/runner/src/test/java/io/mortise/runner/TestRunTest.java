@@ -24,8 +24,10 @@ import java.util.List;
 /** Runs real test JVMs and Error Prone on a sample tree whose path contains a blank. */
 @Tag("system")
 final class TestRunTest {
-    private static final RunOptions DEFAULT = new RunOptions(Tier.DEFAULT, false, false);
-    private static final RunOptions DEEP = new RunOptions(Tier.DEFAULT, true, false);
+    private static final RunOptions DEFAULT =
+            new RunOptions(Tier.DEFAULT, false, false, new Shard(1, 1), 1);
+    private static final RunOptions DEEP =
+            new RunOptions(Tier.DEFAULT, true, false, new Shard(1, 1), 1);
 
     /** A method that records a run of its class, and returns true for the first one. */
     private static final String FIRST_RUN =
@@ -208,6 +210,85 @@ final class TestRunTest {
         assertThat(run(testsOnly(), DEFAULT, false))
                 .contains("FAILED sample.SkipTest a()", "FAILED sample.ExitTest a()")
                 .doesNotContain("FLAKY");
+    }
+
+    @Test
+    void aRepeatedRunCountsTheFailuresOfEachClass() throws Exception {
+        tree.module("one");
+        tree.compiledTest("one", "ATest", FAILS_ONCE);
+        tree.compiledTest(
+                "one",
+                "CrashTest",
+                FIRST_RUN + "@Test void a() throws Exception { if (firstRun()) System.exit(3); }");
+
+        assertThat(launch("repeat=3", 1, "named", "sample").lines())
+                .endsWith(
+                        "sample.ATest failed in 1 of 3 rounds",
+                        "sample.CrashTest failed in 0 of 3 rounds, and has no result in 1");
+        assertThat(runsOf("ATest")).isEqualTo(3);
+    }
+
+    @Test
+    void aShardRunsOnlyItsClasses() throws Exception {
+        tree.module("one");
+        tree.module("two");
+        tree.compiledTest("one", "@Tag(\"system\")", "ShortTest", "@Test void a() {}");
+        tree.compiledTest("two", "@Tag(\"system\")", "LongTest", "@Test void a() {}");
+        tree.write(TestCosts.FILE, "sample.LongTest\t100\r\n");
+
+        assertThat(launch("shard=1/2", 0, "named", "sample")).contains("LongTest", "1 passed");
+        assertThat(launch("shard=2/2", 0, "named", "sample")).contains("ShortTest", "1 passed");
+    }
+
+    @Test
+    void theSeedReachesTheTestAndIsPrintedWithItsFailure() throws Exception {
+        tree.module("one");
+        tree.compiledTest(
+                "one",
+                "RandomTest",
+                """
+                @Test void a() {
+                    System.out.println("To repeat the random choices: " + Long.getLong("mortise.seed"));
+                    assert false;
+                }
+                """);
+
+        assertThat(launch("seed=-7", 1, "named", "sample")).contains("random choices: -7");
+    }
+
+    @Test
+    void aTestThatHangsIsNamedAndTheThreadsArePrinted() throws Exception {
+        tree.module("one");
+        tree.write(
+                "one/pom.xml",
+                """
+                <project><properties>
+                    <mortise.test.jvm>-Dmortise.test.timeoutSeconds=8</mortise.test.jvm>
+                </properties></project>
+                """);
+        String forever = "new java.util.concurrent.CompletableFuture<>()";
+        tree.compiledTest(
+                "one",
+                "ATest",
+                "@Test void waits() throws Exception { %s.get(); }".formatted(forever));
+        tree.compiledTest(
+                "one",
+                "BTest",
+                """
+                @Test void ignoresInterrupts() {
+                    Thread.ofVirtual().name("stuck-virtual").start(%1$s::join);
+                    %1$s.join();
+                }
+                """
+                        .formatted(forever));
+
+        assertThat(run(testsOnly(), DEFAULT, false))
+                .containsPattern("FAILED sample.ATest waits.* timed out after 8 seconds")
+                .containsPattern(
+                        "FAILED sample.BTest ignoresInterrupts.* still running after 12 s");
+        assertThat(root.resolve("target/test-reports/one.log"))
+                .content(UTF_8)
+                .containsSubsequence("Reference Handler", "Running sample.BTest", "stuck-virtual");
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.util.regex.Matcher;
 /** Follows what {@code mortise cluster local} prints, with kcat. */
 @Tag("system")
 @Tag("no-rerun")
+@Tag("cluster")
 class ClusterLocalTest {
     /** The four nodes need up to 35 s of CPU to start, and share the machine with other tests. */
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

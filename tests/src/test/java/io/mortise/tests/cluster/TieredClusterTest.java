@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 @Tag("system")
 @Tag("no-rerun")
+@Tag("cluster")
 class TieredClusterTest {
     private static final int MEGABYTES = Boolean.getBoolean("mortise.deep") ? 1_024 : 40;
 

@@ -51,6 +51,7 @@ import java.util.concurrent.TimeUnit;
  */
 @Timeout(180)
 @Tag("system")
+@Tag("cluster")
 final class SeveralNodesTest {
     /** The node that founds the group with its data, and therefore keeps queues and sessions. */
     private static final int OWNER = 0;

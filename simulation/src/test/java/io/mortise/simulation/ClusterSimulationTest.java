@@ -24,17 +24,20 @@ import java.util.stream.LongStream;
  */
 @Tag("no-rerun")
 final class ClusterSimulationTest {
-    private static final int CI_SEEDS = 36;
+    static final int CI_SEEDS = 36;
 
     /** A search ends at the first seed that shows the defect. */
-    private static final int SEARCHED_SEEDS = 150;
+    static final int SEARCHED_SEEDS = 150;
 
     private static final int DEEP_SEEDS = 10_000;
 
     @Test
     void clusterKeepsItsGuarantees() {
-        int seeds = Boolean.getBoolean("mortise.deep") ? DEEP_SEEDS : CI_SEEDS;
-        Map<Event, Long> counts = runSeeds(0, seeds);
+        assertGuarantees(0, Boolean.getBoolean("mortise.deep") ? DEEP_SEEDS : CI_SEEDS);
+    }
+
+    static void assertGuarantees(int firstSeed, int seeds) {
+        Map<Event, Long> counts = runSeeds(firstSeed, (long) firstSeed + seeds);
 
         System.out.println(seeds + " cluster runs: " + counts);
         for (Event event : EnumSet.range(Event.FAILOVER, Event.QUEUED_MESSAGE)) {
@@ -54,50 +57,16 @@ final class ClusterSimulationTest {
     }
 
     @Test
-    @Tag("deep")
-    void findsALocalDeletionBeforeTheCommit() {
-        assertFound(-SEARCHED_SEEDS, PlantedDefect.EARLY_LOCAL_DELETION, "refuses a read");
-    }
-
-    @Test
-    @Tag("deep")
-    void findsASweepOfTheCurrentEpoch() {
-        assertFound(
-                -SEARCHED_SEEDS,
-                PlantedDefect.SWEEP_OF_CURRENT_EPOCH,
-                "a sweep deletes a needed object");
-    }
-
-    @Test
     void findsAWriteBeforeTheCommit() {
         assertFound(PlantedDefect.WRITE_BEFORE_COMMIT, "a new leader lacks committed records");
     }
 
-    @Test
-    @Tag("deep")
-    void findsAnEarlyCheckpoint() {
-        assertFound(
-                PlantedDefect.EARLY_CHECKPOINT, "but the cluster has committed it up to offset");
-    }
-
-    @Test
-    @Tag("deep")
-    void findsAnEntryOfAnOldTerm() {
-        assertFound(PlantedDefect.ENTRY_OF_OLD_TERM, "cannot apply the committed batch");
-    }
-
-    @Test
-    @Tag("deep")
-    void findsAMissedTombstone() {
-        assertFound(PlantedDefect.MISSED_TOMBSTONE, "has the wrong latest values");
-    }
-
     /** Requires the defect's own symptom, so that a side effect of planting it does not count. */
-    private static void assertFound(PlantedDefect defect, String symptom) {
+    static void assertFound(PlantedDefect defect, String symptom) {
         assertFound(0, defect, symptom);
     }
 
-    private static void assertFound(long firstSeed, PlantedDefect defect, String symptom) {
+    static void assertFound(long firstSeed, PlantedDefect defect, String symptom) {
         boolean found =
                 LongStream.range(firstSeed, firstSeed + SEARCHED_SEEDS)
                         .mapToObj(seed -> catchThrowable(() -> run(seed, defect, false)))

@@ -58,8 +58,8 @@ import java.util.concurrent.TimeUnit;
 @Tag("system")
 class ServedPluginsTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
-    private static final int CYCLES = DEEP ? 20 : 2;
-    private static final int SETTLED = 5; // cycles, after which nothing may grow; deep runs only
+    private static final int CYCLES = DEEP ? 20 : 7;
+    private static final int SETTLED = 5; // cycles, after which nothing may grow
     private static final int SERVED = 1_000;
 
     private static final int LOGINS = DEEP ? 1_000 : 100;
@@ -128,10 +128,8 @@ class ServedPluginsTest {
                     metaspace = metaspace();
                 }
             }
-            if (CYCLES > SETTLED) {
-                assertThat(heap() - heap).as("heap").isLessThan(MAX_MORE_BYTES);
-                assertThat(metaspace() - metaspace).as("metaspace").isLessThan(MAX_MORE_BYTES);
-            }
+            assertThat(heap() - heap).as("heap").isLessThan(MAX_MORE_BYTES);
+            assertThat(metaspace() - metaspace).as("metaspace").isLessThan(MAX_MORE_BYTES);
             assertThat(load.sent()).isGreaterThan(100);
         }
     }

@@ -33,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Decodes records with schemas from a scripted registry, which can also fail. */
-@Tag("system")
 final class RegistryTest {
     private static final String ORDER =
             """

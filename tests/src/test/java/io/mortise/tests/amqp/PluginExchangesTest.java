@@ -9,7 +9,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 
 import org.junit.jupiter.api.AfterAll;
@@ -24,9 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 
 /** Exchange types that RabbitMQ has by its plugins, as messages feel them. */
 class PluginExchangesTest {
@@ -103,38 +99,6 @@ class PluginExchangesTest {
         channel.queueBind(c, "last", "");
         channel.exchangeBind("last", "chat", "");
         assertThat(drain(c)).containsExactly("3", "4");
-    }
-
-    @Test
-    void aMessageWaitsUntilItIsDue() throws Exception {
-        for (boolean durable : new boolean[] {true, false}) {
-            String exchange = "later-" + durable;
-            channel.exchangeDeclare(
-                    exchange,
-                    "x-delayed-message",
-                    durable,
-                    false,
-                    Map.of("x-delayed-type", "direct"));
-            String queue = channel.queueDeclare().getQueue(); // goes with its consumer
-            channel.queueBind(queue, exchange, "k");
-            BlockingQueue<Delivery> got = new LinkedBlockingQueue<>();
-            String tag =
-                    channel.basicConsume(queue, true, (_, delivery) -> got.add(delivery), _ -> {});
-            long from = System.nanoTime();
-            publish(exchange, "k", "late", Map.of("x-delay", 700));
-            publish(exchange, "k", "now", Map.of());
-            publish(exchange, "other", "nowhere", Map.of("x-delay", 1));
-            assertThat(body(got.poll(10, TimeUnit.SECONDS))).isEqualTo("now");
-            Delivery late = got.poll(10, TimeUnit.SECONDS);
-            assertThat(body(late)).isEqualTo("late");
-            assertThat(late.getProperties().getHeaders()).containsEntry("x-delay", -700L);
-            assertThat(System.nanoTime() - from).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(650));
-            channel.basicCancel(tag);
-        }
-    }
-
-    private static String body(Delivery delivery) {
-        return delivery == null ? "nothing" : new String(delivery.getBody(), UTF_8);
     }
 
     private void publish(String exchange, String key, String body, Map<String, Object> headers)

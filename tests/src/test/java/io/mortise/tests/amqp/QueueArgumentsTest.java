@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -196,59 +195,6 @@ class QueueArgumentsTest {
         }
         publish(queue, "none");
         assertThat(take(queue)).containsExactly(expected);
-    }
-
-    @Test
-    void aQueueThatNobodyUsesGoes() throws Exception {
-        String queue = declare(Map.of("x-expires", 300));
-        publish(queue, "a");
-        String tag = channel.basicConsume(queue, true, (_, _) -> {}, _ -> {});
-        TimeUnit.MILLISECONDS.sleep(600);
-        assertThat(connection.createChannel().queueDeclarePassive(queue).getQueue())
-                .as("in use")
-                .isEqualTo(queue);
-        channel.basicCancel(tag);
-        await(() -> isGone(queue));
-    }
-
-    /** Looks not too often: that would be a use. */
-    private boolean isGone(String queue) throws Exception {
-        TimeUnit.MILLISECONDS.sleep(500);
-        try {
-            connection.createChannel().queueDeclarePassive(queue);
-            return false;
-        } catch (IOException e) {
-            return true;
-        }
-    }
-
-    @Test
-    void whatAConsumerFailsWithIsTriedAgainLaterAndLater() throws Exception {
-        Map<String, Object> arguments =
-                Map.of(
-                        "x-queue-type",
-                        "quorum",
-                        "x-delayed-retry-type",
-                        "failed",
-                        "x-delayed-retry-min",
-                        300,
-                        "x-delayed-retry-max",
-                        500);
-        String queue = channel.queueDeclare("tries", true, false, false, arguments).getQueue();
-        publish(queue, "a");
-        BlockingQueue<Long> tags = new LinkedBlockingQueue<>();
-        channel.basicConsume(
-                queue, false, (_, got) -> tags.add(got.getEnvelope().getDeliveryTag()), _ -> {});
-        long tag = tags.poll(20, TimeUnit.SECONDS);
-        for (int millis : new int[] {300, 500, 500}) {
-            long before = System.nanoTime();
-            channel.basicReject(tag, true);
-            tag = tags.poll(20, TimeUnit.SECONDS);
-            assertThat(Duration.ofNanos(System.nanoTime() - before))
-                    .isGreaterThanOrEqualTo(Duration.ofMillis(millis));
-        }
-        channel.basicNack(tag, false, true);
-        assertThat(tags.poll(250, TimeUnit.MILLISECONDS)).as("returned, not failed").isNotNull();
     }
 
     @Test

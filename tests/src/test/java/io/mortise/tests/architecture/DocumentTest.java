@@ -30,9 +30,11 @@ final class DocumentTest {
 
     private static Map<String, String> pages = Map.of();
     private static Map<String, String> sources = Map.of();
+    private static List<Path> untracked = List.of();
 
     @BeforeAll
-    static void read() throws IOException {
+    static void read() throws IOException, InterruptedException {
+        untracked = SourceTree.untracked();
         pages = SourceTree.read(Set.of(".md"));
         sources = SourceTree.read(Set.of(".java", ".yaml", ".properties", ".xml"));
     }
@@ -50,7 +52,9 @@ final class DocumentTest {
                         }
                     }
                 });
-        assertThat(broken).isEmpty();
+        assertThat(broken)
+                .as("links to missing headings, or to files that are missing or not added to git")
+                .isEmpty();
     }
 
     @Test
@@ -83,7 +87,9 @@ final class DocumentTest {
         if (!file.isEmpty()) {
             target = target.resolveSibling(file).normalize();
         }
-        if (!target.startsWith(SourceTree.ROOT) || !Files.exists(target)) {
+        if (!target.startsWith(SourceTree.ROOT)
+                || !Files.exists(target)
+                || untracked.stream().anyMatch(target::startsWith)) {
             return false;
         }
         String text = pages.get(SourceTree.ROOT.relativize(target).toString());

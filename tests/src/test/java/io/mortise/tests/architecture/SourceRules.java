@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  * root.
  */
 final class SourceRules {
+    private static final Pattern COPYRIGHT =
+            Pattern.compile("Copyright 20\\d\\d(-20\\d\\d)? the Mortise authors");
     private static final Pattern VAGUE_NAME =
             Pattern.compile(
                     "(class|record|enum|interface)"
@@ -28,7 +30,7 @@ final class SourceRules {
     static List<String> header(String path, String text) {
         String head = text.substring(0, Math.min(text.length(), HEADER_CHARS));
         boolean stated =
-                head.contains("Copyright 2026 the Mortise authors")
+                COPYRIGHT.matcher(head).find()
                         && head.contains("SPDX-License-Identifier: Apache-2.0");
         return stated ? List.of() : List.of(path + " lacks the two lines of the licence header");
     }

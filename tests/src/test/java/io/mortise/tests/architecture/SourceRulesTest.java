@@ -17,6 +17,7 @@ final class SourceRulesTest {
         assertThat(SourceRules.header("A.java", HEADER + "class A {}")).isEmpty();
         assertThat(SourceRules.header("A.java", HEADER.lines().findFirst().orElseThrow()))
                 .containsExactly("A.java lacks the two lines of the licence header");
+        assertThat(SourceRules.header("A.java", HEADER.replace("2026", "2027"))).isEmpty();
         assertThat(SourceRules.header("A.java", "")).hasSize(1);
     }
 

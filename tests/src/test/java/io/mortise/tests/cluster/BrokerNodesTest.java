@@ -15,6 +15,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.SharedFixture;
 import io.mortise.tests.process.KafkaRead;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -22,11 +23,10 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -50,8 +50,11 @@ class BrokerNodesTest {
     private static EmbeddedBroker first;
     private static EmbeddedBroker second;
 
-    @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    @RegisterExtension
+    static final SharedFixture FIXTURE =
+            new SharedFixture(BrokerNodesTest::start, BrokerNodesTest::stop);
+
+    private static void start(Path folder) throws Exception {
         cluster =
                 new EmbeddedCluster(
                                 folder,
@@ -62,8 +65,7 @@ class BrokerNodesTest {
         second = cluster.startBrokerNode(11, "");
     }
 
-    @AfterAll
-    static void stop() {
+    private static void stop() {
         first.close();
         second.close();
         cluster.close();

@@ -17,12 +17,12 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.SharedFixture;
 import io.mortise.tests.listener.Certificates;
 import io.mortise.tests.listener.Programs;
 import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,8 +75,9 @@ class ClusterAdministrationTest {
         return EmbeddedCluster.NODES.stream().map(_ -> FreePorts.next()).toList();
     }
 
-    @BeforeAll
-    void start(@TempDir Path temporary) throws Exception {
+    @RegisterExtension final SharedFixture fixture = new SharedFixture(this::start, this::stop);
+
+    private void start(Path temporary) throws Exception {
         folder = temporary;
         new Certificates(folder).issue("server", Certificates.EC, 2);
         String config =
@@ -104,7 +105,8 @@ class ClusterAdministrationTest {
                                                 .port("admin", adminPorts.get(id))
                                                 .port("shared-admin", sharedPorts.get(id))
                                                 .port("shared-mqtt", sharedPorts.get(id)))
-                        .withKey();
+                        .withKey()
+                        .withStableLeader();
 
         cluster.start(0);
         awaitStatus(200, 0, "/health/live", NOBODY);
@@ -137,10 +139,13 @@ class ClusterAdministrationTest {
         }
     }
 
-    @AfterAll
-    void stop() {
-        http.close();
+    private void stop() {
         cluster.close();
+    }
+
+    @AfterAll
+    void closeClient() {
+        http.close();
     }
 
     @Test

@@ -69,6 +69,7 @@ class ClusterDiskTest {
                                 folder,
                                 "",
                                 (id, builder) -> builder.aroundLogs((_, files) -> disk(id, files)))
+                        .withStableLeader()
                         .start();
         cluster.createTopic("data", Map.of());
         cluster.produce("data", List.of("first"));

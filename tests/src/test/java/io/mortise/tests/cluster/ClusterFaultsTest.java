@@ -5,6 +5,7 @@ package io.mortise.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.connector.jdbc.PostgresServer;
+import io.mortise.spi.testing.Seeds;
 import io.mortise.tests.cluster.History.Fault;
 import io.mortise.tests.cluster.NetworkFaults.Direction;
 
@@ -85,8 +86,7 @@ class ClusterFaultsTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    private final long seed = Long.getLong("mortise.seed", new Random().nextLong());
-    private final Random random = new Random(seed);
+    private final Random random = new Random(Seeds.choose(getClass()));
     private final Map<Logger, Level> logLevels = new HashMap<>();
 
     @BeforeEach
@@ -171,7 +171,7 @@ class ClusterFaultsTest {
             network.forwardFromNodes(postgres.port());
             network.start();
 
-            System.out.println("Seed " + seed + ", rounds " + rounds + ", files in " + directory);
+            System.out.println("Rounds " + rounds + ", files in " + directory);
             cluster.start();
             run.start(postgres, directory);
             var cuts = new NetworkFaults(network, cluster, run, random);

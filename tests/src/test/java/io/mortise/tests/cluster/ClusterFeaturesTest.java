@@ -16,6 +16,7 @@ import com.rabbitmq.client.Connection;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.SharedFixture;
 import io.mortise.tests.process.KafkaRead;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -32,10 +33,9 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -51,16 +51,17 @@ import java.util.stream.IntStream;
 @Tag("system")
 @Tag("no-rerun")
 class ClusterFeaturesTest {
-    @TempDir private static Path folder;
     private static EmbeddedCluster cluster;
 
-    @BeforeAll
-    static void start() throws Exception {
+    @RegisterExtension
+    static final SharedFixture FIXTURE =
+            new SharedFixture(ClusterFeaturesTest::start, ClusterFeaturesTest::stop);
+
+    private static void start(Path folder) throws Exception {
         cluster = new EmbeddedCluster(folder, "").start();
     }
 
-    @AfterAll
-    static void stop() {
+    private static void stop() {
         cluster.close();
     }
 

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -280,25 +279,25 @@ public final class ClusterProcesses implements AutoCloseable {
                 > log.lastIndexOf("Node " + id + " leaves its cluster");
     }
 
-    /** Waits until all nodes have caught up with an active one, and returns its id. */
+    /**
+     * Waits until all members have caught up with an active one, and returns its id. Each member is
+     * asked, because the others see its previous state until their next poll.
+     */
     public int awaitInSync() throws InterruptedException {
-        var active = new AtomicInteger();
-        await(
-                "all nodes in sync",
-                () -> {
-                    active.set(awaitActive());
-                    try {
-                        return node(active.get())
-                                        .command("cluster", "status")
-                                        .lines()
-                                        .filter(it -> it.contains(" yes "))
-                                        .count()
-                                == size();
-                    } catch (IOException deposedMeanwhile) {
-                        return false;
-                    }
-                });
-        return active.get();
+        await("all nodes in sync", () -> IntStream.range(0, size()).allMatch(this::seesAllInSync));
+        return awaitActive();
+    }
+
+    private boolean seesAllInSync(int id) {
+        try {
+            return node(id).command("cluster", "status")
+                            .lines()
+                            .filter(it -> it.contains(" yes "))
+                            .count()
+                    == size();
+        } catch (IOException startingOrReopening) {
+            return false;
+        }
     }
 
     /**

@@ -11,18 +11,17 @@ import com.rabbitmq.client.Connection;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.RetentionHold;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.SharedFixture;
 import io.mortise.tests.process.KafkaRead;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.nio.file.Path;
 import java.util.Collections;
@@ -44,16 +43,17 @@ class ClusterRetentionTest {
             """;
     private static final int MEGABYTE = 1 << 20;
 
-    @TempDir private static Path folder;
     private static EmbeddedCluster cluster;
 
-    @BeforeAll
-    static void start() throws Exception {
+    @RegisterExtension
+    static final SharedFixture FIXTURE =
+            new SharedFixture(ClusterRetentionTest::start, ClusterRetentionTest::stop);
+
+    private static void start(Path folder) throws Exception {
         cluster = new EmbeddedCluster(folder, CONFIG).start();
     }
 
-    @AfterAll
-    static void stop() {
+    private static void stop() {
         cluster.close();
     }
 

@@ -17,17 +17,16 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.SharedFixture;
 import io.mortise.tests.listener.Certificates;
 import io.mortise.tests.listener.Programs;
 import io.mortise.tests.process.KafkaRead;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -49,8 +48,9 @@ class ConnectionRelayTest {
     private Path folder;
     private EmbeddedCluster cluster;
 
-    @BeforeAll
-    void start(@TempDir Path temporary) throws Exception {
+    @RegisterExtension final SharedFixture fixture = new SharedFixture(this::start, this::stop);
+
+    private void start(Path temporary) throws Exception {
         folder = temporary;
         var certificates = new Certificates(folder);
         certificates.issue("server", Certificates.EC, 2);
@@ -82,8 +82,7 @@ class ConnectionRelayTest {
                         .start();
     }
 
-    @AfterAll
-    void stop() {
+    private void stop() {
         cluster.close();
     }
 

@@ -21,6 +21,7 @@ import io.mortise.spi.security.ExternalAuthenticator;
 import io.mortise.spi.security.GroupSource;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.SharedFixture;
 import io.mortise.tests.listener.Certificates;
 import io.mortise.tests.login.MqttUser;
 
@@ -35,11 +36,9 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -106,13 +105,17 @@ class DeviceLoginsTest {
         }
     }
 
-    @TempDir private static Path folder;
+    private static Path folder;
     private static Certificates certificates;
     private static EmbeddedCluster cluster;
     private static EmbeddedBroker brokerNode;
 
-    @BeforeAll
-    static void start() throws Exception {
+    @RegisterExtension
+    static final SharedFixture FIXTURE =
+            new SharedFixture(DeviceLoginsTest::start, DeviceLoginsTest::stop);
+
+    private static void start(Path temporary) throws Exception {
+        folder = temporary;
         certificates = new Certificates(folder);
         certificates.issue("server", Certificates.EC, 1);
         certificates.issue("press", "/O=Plant/CN=press", Certificates.EC, 1);
@@ -139,8 +142,7 @@ class DeviceLoginsTest {
         brokerNode = cluster.startBrokerNode(3, LISTENERS);
     }
 
-    @AfterAll
-    static void stop() {
+    private static void stop() {
         if (brokerNode != null) {
             brokerNode.close();
         }

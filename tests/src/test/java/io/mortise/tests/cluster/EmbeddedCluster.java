@@ -78,6 +78,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final Map<Integer, Integer> peerPorts = new HashMap<>();
     private final Map<Integer, String> ownConfigs = new HashMap<>();
     private String settings = "";
+
+    /** Longer than the default, to avoid elections while other tests take the processors. */
+    private int electionTimeoutMillis = 2_000;
+
     private final Map<Integer, Integer> kafkaPorts = new ConcurrentSkipListMap<>();
     private final Map<Integer, EmbeddedBroker> running = new TreeMap<>();
 
@@ -125,6 +129,12 @@ public final class EmbeddedCluster implements AutoCloseable {
         var output = new PrintWriter(new StringWriter());
         Main.run(output, output, "cluster", "key", file.toString());
         return with("key: '" + file + "'");
+    }
+
+    /** Makes the leader outlast long stalls, for tests that an unplanned election would fail. */
+    EmbeddedCluster withStableLeader() {
+        electionTimeoutMillis = 4_000;
+        return this;
     }
 
     /** Adds a setting to the section {@code cluster} of the nodes that start from now on. */
@@ -178,11 +188,10 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Returns the builder with which {@link #start(int)} starts a node. */
     EmbeddedBroker.Builder member(int id) {
-        // The long timeout avoids elections while other test JVMs take the processors.
         return configured(
                 id,
-                "cluster: {peers: [%s], electionTimeoutMillis: 2000%s}\n"
-                        .formatted(peers(id), settings));
+                "cluster: {peers: [%s], electionTimeoutMillis: %d%s}\n"
+                        .formatted(peers(id), electionTimeoutMillis, settings));
     }
 
     private EmbeddedBroker.Builder configured(int id, String section) {

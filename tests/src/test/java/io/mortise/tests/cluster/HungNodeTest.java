@@ -14,12 +14,12 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import io.mortise.spi.testing.SharedFixture;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,13 +35,13 @@ class HungNodeTest {
     private final List<Connection> connections = new ArrayList<>();
     private ClusterProcesses cluster;
 
-    @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
+    @RegisterExtension final SharedFixture fixture = new SharedFixture(this::start, this::stop);
+
+    private void start(Path folder) throws Exception {
         cluster = new ClusterProcesses(folder, 3, "", "electionTimeoutMillis: 2000").start();
     }
 
-    @AfterAll
-    void stop() throws InterruptedException {
+    private void stop() throws InterruptedException {
         cluster.close();
         connections.forEach(Connection::abort);
     }

@@ -14,6 +14,7 @@ import com.rabbitmq.client.Connection;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.SharedFixture;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -31,7 +32,6 @@ import org.apache.kafka.common.requests.ListTransactionsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -75,8 +75,9 @@ class MonitoringToolsTest {
 
     private EmbeddedCluster cluster;
 
-    @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
+    @RegisterExtension final SharedFixture fixture = new SharedFixture(this::start, this::stop);
+
+    private void start(Path folder) throws Exception {
         // All nodes advertise the same address for these, as they do behind a load balancer.
         String config =
                 """
@@ -110,10 +111,13 @@ class MonitoringToolsTest {
                                 .allMatch(it -> it.resources() != null));
     }
 
-    @AfterAll
-    void stop() {
-        http.close();
+    private void stop() {
         cluster.close();
+    }
+
+    @AfterAll
+    void closeClient() {
+        http.close();
     }
 
     @Test

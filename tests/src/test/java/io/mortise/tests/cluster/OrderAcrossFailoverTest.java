@@ -10,9 +10,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 
-import io.mortise.kernel.runtime.SystemClock;
-import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.testing.Await;
+import io.mortise.spi.testing.ShiftedClock;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,39 +21,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Messages keep their order across partitions although the next active node's clock is behind. */
 @Tag("no-rerun")
 class OrderAcrossFailoverTest {
-    private final List<AtomicLong> offsetsMillis =
-            EmbeddedCluster.NODES.stream().map(_ -> new AtomicLong()).toList();
-
-    private record ShiftedClock(Clock system, AtomicLong offsetMillis) implements Clock {
-        @Override
-        public long wallMillis() {
-            return system.wallMillis() + offsetMillis.get();
-        }
-
-        @Override
-        public long nanoTime() {
-            return system.nanoTime();
-        }
-    }
+    private final List<ShiftedClock> clocks =
+            EmbeddedCluster.NODES.stream().map(_ -> new ShiftedClock()).toList();
 
     @Test
     void aBacklogFromBothLeadersArrivesInTheOrderOfPublishing(@TempDir Path folder)
             throws Exception {
         try (var cluster =
-                new EmbeddedCluster(
-                        folder,
-                        "",
-                        (id, builder) ->
-                                builder.clock(
-                                        new ShiftedClock(
-                                                new SystemClock(), offsetsMillis.get(id))))) {
+                new EmbeddedCluster(folder, "", (id, builder) -> builder.clock(clocks.get(id)))) {
             int first = cluster.start().awaitActive();
-            offsetsMillis.get(first).set(TimeUnit.MINUTES.toMillis(30));
+            clocks.get(first).shiftMillis(TimeUnit.MINUTES.toMillis(30));
             cluster.createTopic("early", Map.of());
             cluster.createTopic("late", Map.of());
             Mqtt5BlockingClient reader = cluster.mqtt("reader");

@@ -53,6 +53,7 @@ public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
 
     private static final String HOST = "127.0.0.1";
     private static final int SIZE = 3;
+    private static final int MAX_ELECTIONS = 20;
 
     /** Without {@code amqp-prometheus}, on which each node reports only its own figures. */
     private static final Set<String> LISTENERS =
@@ -172,10 +173,7 @@ public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
                 for (int id = 0; id < SIZE; id++) {
                     running.add(builder(id).start());
                 }
-                for (int active; (active = awaitActive()) != 0; ) {
-                    running.get(active).close();
-                    running.set(active, builder(active).start());
-                }
+                electFirst();
                 EmbeddedBroker first = running.getFirst();
                 if (entry == SIZE) {
                     running.add(builder(entry).start());
@@ -194,6 +192,18 @@ public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
                 stop();
                 throw failed;
             }
+        }
+
+        private void electFirst() throws IOException, InterruptedException {
+            for (int i = 0; i < MAX_ELECTIONS; i++) {
+                int active = awaitActive();
+                if (active == 0) {
+                    return;
+                }
+                running.get(active).close();
+                running.set(active, builder(active).start());
+            }
+            throw new AssertionError("The first node won none of " + MAX_ELECTIONS + " elections");
         }
 
         private int awaitActive() {
@@ -257,7 +267,7 @@ public class PassiveEntry implements BeforeAllCallback, AfterAllCallback {
                     id == SIZE
                             ? ClusterConfig.ofBrokerNode(peers, null)
                             : new ClusterConfig(
-                                    peers, null, id == 0 ? 2_000 : 5_000, 1 << 30, 100 << 20);
+                                    peers, null, id == 0 ? 4_000 : 9_000, 1 << 30, 100 << 20);
             return builder.config(
                     with(
                             with(with(config, "nodeId", id), "cluster", cluster),

@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-@Tag("system")
 @Tag("no-rerun")
 class RemoteRestoreTest {
     private static final int PARTITIONS = Boolean.getBoolean("mortise.deep") ? 1_000 : 20;

@@ -28,7 +28,6 @@ import java.util.regex.Pattern;
 
 /** Runs the commands of docs/edge.md, with connector-kafka, on loopback and free ports. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("system")
 @Tag("no-rerun")
 class EdgeGuideTest {
     private static final Path PAGE = Path.of(System.getProperty("mortise.root"), "docs/edge.md");

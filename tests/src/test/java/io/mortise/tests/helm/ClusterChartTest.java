@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 
 /** Tests what the chart renders for a cluster, and what it refuses. */
-@Tag("system")
 final class ClusterChartTest {
     private static final String THREE = "replicaCount: 3\ncluster: {existingSecret: key}\n";
     private static final String SET = "StatefulSet/shop-mortise";

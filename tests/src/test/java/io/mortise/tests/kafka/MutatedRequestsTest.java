@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
+import io.mortise.spi.testing.Seeds;
 import io.mortise.tests.cluster.PassiveEntry;
 import io.mortise.tests.cluster.SingleNode;
 import io.mortise.tests.mqtt.LeakWatch;
@@ -66,7 +67,7 @@ import java.util.stream.Collectors;
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("system")
 class MutatedRequestsTest {
-    private static final long SEED = Long.getLong("mortise.seed", 20261225);
+    private static final long SEED = Seeds.choose(MutatedRequestsTest.class, 20261225);
     private static final int REQUESTS = Boolean.getBoolean("mortise.deep") ? 100_000 : 5_000;
     private static final int BETWEEN_LOOKS = 200;
     private static final int PATIENCE_MILLIS = 60_000;

@@ -5,8 +5,6 @@ package io.mortise.tests.login;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 
-import org.junit.jupiter.api.Tag;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -16,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Logins through auth-http and a service with TLS. */
-@Tag("system")
 class HttpLoginsTest extends ExternalLoginsSuite {
     private record User(String tenant, List<String> groups) {}
 

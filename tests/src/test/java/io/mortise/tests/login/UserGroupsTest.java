@@ -20,7 +20,6 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 
 /** Groups from the command line, users.yaml and tokens, as MQTT and Kafka clients see them. */
-@Tag("system")
 class UserGroupsTest {
     private static final String USERS =
             """

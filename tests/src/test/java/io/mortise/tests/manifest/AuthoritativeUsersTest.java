@@ -8,13 +8,11 @@ import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.config.UsersFile;
 import io.mortise.tests.login.QuickPasswords;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-@Tag("system")
 final class AuthoritativeUsersTest {
     @Test
     void changesOfUsersAndRulesAreRefusedButTopicsApply(@TempDir Path folder) throws Exception {

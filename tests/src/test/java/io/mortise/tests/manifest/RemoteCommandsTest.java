@@ -9,7 +9,6 @@ import io.mortise.tests.listener.Certificates;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +22,6 @@ import java.util.Map;
 
 /** {@code --url}, against a listener whose certificate a private authority has signed. */
 @SuppressWarnings("NullAway.Init")
-@Tag("system")
 final class RemoteCommandsTest {
     @TempDir private static Path folder;
     private static SharedBroker broker;

@@ -22,7 +22,6 @@ import io.mortise.spi.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +38,6 @@ import java.util.Map;
 
 /** Manifests with tenants and AMQP's objects. Each test has its own tenant on one broker. */
 @SuppressWarnings("NullAway.Init")
-@Tag("system")
 final class TopologyApplyTest {
     /** {@code $T} is the tenant. */
     static final String TENANT =

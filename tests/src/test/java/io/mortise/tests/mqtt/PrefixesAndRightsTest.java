@@ -27,7 +27,6 @@ import io.mortise.tests.login.QuickPasswords;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +44,6 @@ import java.util.Map;
  * limits.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("system")
 class PrefixesAndRightsTest {
     private static final String USERS =
             """

@@ -189,8 +189,8 @@ class ProtocolTest {
     @Test
     void silentClientIsDisconnected() throws IOException {
         try (CodecClient client = CodecClient.connectV5(port)) {
-            client.open("silent", true, 1, Properties.EMPTY);
             long begun = System.nanoTime();
+            client.open("silent", true, 1, Properties.EMPTY);
             Disconnect goodbye = (Disconnect) client.receive();
             assertThat(goodbye.reason()).isEqualTo(ReasonCode.KEEP_ALIVE_TIMEOUT);
             assertThat(System.nanoTime() - begun)

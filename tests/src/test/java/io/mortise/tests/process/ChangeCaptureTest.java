@@ -11,6 +11,7 @@ import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.connector.testing.ConnectorArchive;
 import io.mortise.connector.testing.MySqlServer;
 import io.mortise.spi.testing.FreePorts;
+import io.mortise.spi.testing.Seeds;
 import io.mortise.tests.process.TableChanges.Change;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -98,8 +99,7 @@ class ChangeCaptureTest {
 
     @Test
     void tenKillsApplyNothingTwice() throws Exception {
-        long seed = Long.getLong("mortise.seed", System.nanoTime());
-        System.out.println("ChangeCaptureTest: -Dmortise.seed=" + seed);
+        long seed = Seeds.choose(getClass());
         var random = new Random(seed);
         await(() -> applied.size() >= ROWS);
         Set<Change> made = new HashSet<>();

@@ -9,6 +9,8 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
 
+import io.mortise.spi.testing.Seeds;
+
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -79,7 +81,7 @@ class KillTest {
 
     @Test
     void nothingAcknowledgedIsLostAndNothingInvented(@TempDir Path directory) throws Exception {
-        long seed = Long.getLong("mortise.seed", System.nanoTime());
+        long seed = Seeds.choose(getClass());
         Random random = new Random(seed);
         List<Ledger> devices = new ArrayList<>();
         List<Ledger> services = new ArrayList<>();

@@ -11,6 +11,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 
+import io.mortise.spi.testing.Seeds;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,12 +24,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -57,6 +59,7 @@ class KilledDeadLettersTest {
     private final Set<Integer> doubtful = new ConcurrentSkipListSet<>();
 
     private final Set<String> reasons = new HashSet<>();
+    private final Random random = new Random(Seeds.choose(getClass()));
 
     @Test
     void everyMessageIsInItsQueueOrADeadLetter(@TempDir Path directory) throws Exception {
@@ -86,7 +89,7 @@ class KilledDeadLettersTest {
             while (confirmed.size() < most) {
                 TimeUnit.MILLISECONDS.sleep(5);
             }
-            TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextInt(50));
+            TimeUnit.MILLISECONDS.sleep(random.nextInt(50));
             broker.kill();
         } catch (InterruptedException e) {
             throw new AssertionError(e);

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 @Tag("no-rerun")
 class OlderDataTest {
     private static final boolean DEEP = Boolean.getBoolean("mortise.deep");
-    private static final Path KEPT = Path.of("src", "test", "data");
+    static final Path KEPT = Path.of("src", "test", "data");
     private static final Path KEPT_WITH_RATIS = KEPT.resolve("ratis");
     private static final String NEWEST = "this build";
     private static final String WITHOUT_QUEUES = "0.1.0.zip";
@@ -105,23 +105,32 @@ class OlderDataTest {
     @ParameterizedTest
     @MethodSource("releases")
     void whatAReleaseKeptIsServed(String release) throws Exception {
-        check(KEPT.resolve(release), release);
+        check(directory, KEPT.resolve(release), release, restarts(release));
     }
 
     @Test
     @Tag("deep")
     void whatThisBuildKeptIsServed() throws Exception {
-        check(fill(), NEWEST);
+        check(directory, fill(), NEWEST, true);
     }
 
-    private void check(Path zip, String release) throws Exception {
+    /**
+     * Starts a broker on a release's data and checks all of it, optionally again after a restart.
+     */
+    static void check(Path directory, Path zip, String release, boolean restart) throws Exception {
+        String config = NO_EXPIRY + (BEFORE_0_4.contains(release) ? "" : CONFIG);
+        try (var broker = new BrokerProcess(directory.resolve("later"), config)) {
+            FixtureFiles.unzip(zip, broker.data());
+            broker.start();
+            checkServed(broker, release, restart);
+        }
+    }
+
+    private static void checkServed(BrokerProcess broker, String release, boolean restart)
+            throws Exception {
         boolean hasFeatures = !BEFORE_0_4.contains(release);
-        broker =
-                new BrokerProcess(
-                        directory.resolve("later"), NO_EXPIRY + (hasFeatures ? CONFIG : ""));
-        FixtureFiles.unzip(zip, broker.data());
-        broker.start();
-        assertThat(shards("__mortise_sessions")).isEqualTo(IntStream.range(0, 16).boxed().toList());
+        assertThat(shards(broker, "__mortise_sessions"))
+                .isEqualTo(IntStream.range(0, 16).boxed().toList());
         KeptData data = new KeptData(broker);
         KeptQueues queues = new KeptQueues(broker);
         boolean hasQueues = !release.equals(WITHOUT_QUEUES);
@@ -134,7 +143,7 @@ class OlderDataTest {
             feature.check();
         }
 
-        if (restarts(release)) {
+        if (restart) {
             broker.stop();
             broker.start();
             data.checkAgain();
@@ -177,7 +186,7 @@ class OlderDataTest {
             data.checkAgain();
             queues.checkAgain();
         }
-        assertThat(shards("added")).hasSize(1);
+        assertThat(shards(broker, "added")).hasSize(1);
     }
 
     /**
@@ -219,7 +228,7 @@ class OlderDataTest {
     }
 
     /** Returns the shard of each partition of a topic. */
-    private List<Integer> shards(String topic) {
+    private static List<Integer> shards(BrokerProcess broker, String topic) {
         return new AdminClient(broker)
                 .call("GET", "/topics/" + topic).findValues("shard").stream()
                         .map(JsonNode::asInt)

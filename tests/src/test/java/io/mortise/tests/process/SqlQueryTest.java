@@ -35,7 +35,6 @@ import java.util.stream.IntStream;
 
 /** Runs connector-sql in the packaged broker: its manual's examples, kills and failovers. */
 @Timeout(600)
-@Tag("system")
 @Tag("no-rerun")
 class SqlQueryTest {
     private static final Path PAGE =

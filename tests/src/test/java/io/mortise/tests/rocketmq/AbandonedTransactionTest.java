@@ -11,6 +11,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mortise.spi.testing.ShiftedClock;
 import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,12 +34,16 @@ import java.util.concurrent.TimeUnit;
 /** Readers by offset wait at a Kafka producer's open transaction: docs/mapping.md. */
 class AbandonedTransactionTest {
     private static final String ID = "abandoned";
+    private static final int TIMEOUT_MILLIS = 600_000;
+
+    private final ShiftedClock clock = new ShiftedClock();
 
     @Test
     void holdsBackPullsAndStreamsUntilItsTimeOut(@TempDir Path data) throws Exception {
         try (var broker =
                         PassiveEntry.start(
-                                RocketBroker.builder(data, "", "protocol-kafka", "protocol-amqp"));
+                                RocketBroker.builder(data, "", "protocol-kafka", "protocol-amqp")
+                                        .clock(clock));
                 var clients = new RocketClients(RocketBroker.address(broker))) {
             String kafka = "127.0.0.1:" + broker.port("kafka");
             var amqp = new ConnectionFactory();
@@ -69,6 +75,9 @@ class AbandonedTransactionTest {
                 }
                 sender.send(message("orders", "behind"), queue);
                 channel.basicPublish("", "log", null, "behind".getBytes(UTF_8));
+                assertThat(streamed).failsWithin(Duration.ofSeconds(1));
+                assertThat(pulled.messages).isEmpty();
+                clock.shiftMillis(TIMEOUT_MILLIS);
 
                 assertThat(pulled.texts(1)).containsExactly("behind");
                 assertThat(admin.describeTransactions(List.of(ID)).description(ID).get().state())
@@ -86,7 +95,7 @@ class AbandonedTransactionTest {
                         "transactional.id",
                         ID,
                         "transaction.timeout.ms",
-                        1_000,
+                        TIMEOUT_MILLIS,
                         // both records in one request, at the flush
                         "linger.ms",
                         10_000);

@@ -5,6 +5,7 @@ package io.mortise.tests.rocketmq;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.Seeds;
 import io.mortise.tests.cluster.PassiveEntry;
 
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -69,7 +70,7 @@ class MutatedFramesTest {
 
     @Test
     void noneIsABug(@TempDir Path data) throws Exception {
-        long seed = Long.getLong("mortise.seed", System.nanoTime());
+        long seed = Seeds.choose(getClass());
         var random = new Random(seed);
         try (EmbeddedBroker broker =
                         PassiveEntry.start(

@@ -16,6 +16,7 @@ import io.mortise.spi.TopicId;
 import io.mortise.spi.storage.LogConfig;
 import io.mortise.spi.storage.LogStorage;
 import io.mortise.spi.storage.StorageEngine;
+import io.mortise.spi.testing.Seeds;
 import io.mortise.spi.testing.TestBatches;
 import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.TestStorageContext;
@@ -89,7 +90,7 @@ class RocksKillTest {
 
     @Test
     void whatWasForcedOutlivesTheProcess() throws Exception {
-        var random = new Random(Long.getLong("mortise.seed", System.nanoTime()));
+        var random = new Random(Seeds.choose(getClass()));
         long forced = 0;
         for (int round = 0; round < ROUNDS; round++) {
             forced = runAndKill(forced + 20 + random.nextInt(200));

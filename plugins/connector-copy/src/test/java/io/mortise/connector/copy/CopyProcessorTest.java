@@ -13,7 +13,6 @@ import io.mortise.spi.testing.connector.ProcessorConnectorTck;
 import io.mortise.spi.testing.connector.ProcessorHarness;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-@Tag("system")
 class CopyProcessorTest extends ProcessorConnectorTck {
     @Override
     protected ProcessorConnector connector() {

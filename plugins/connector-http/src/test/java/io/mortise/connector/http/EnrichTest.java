@@ -52,7 +52,6 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-@Tag("system")
 class EnrichTest extends ProcessorConnectorTck {
     private final Map<String, String> settings = new HashMap<>();
     private ModelServer server;

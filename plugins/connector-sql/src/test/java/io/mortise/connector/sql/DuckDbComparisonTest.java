@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.mortise.spi.testing.Seeds;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
 @Tag("no-rerun")
 class DuckDbComparisonTest {
     private static final int QUERIES = Boolean.getBoolean("mortise.deep") ? 2_000 : 160;
-    private static final long SEED = Long.getLong("mortise.seed", 1);
+    private static final long SEED = Seeds.choose(DuckDbComparisonTest.class, 1);
     private static final int MESSAGES = 60;
     private static final ObjectMapper MAPPER = new ObjectMapper();
 

@@ -8,17 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.cluster.group.GroupLog.Position;
+import io.mortise.spi.testing.SharedFixture;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,8 +45,15 @@ public abstract class GroupLogSuite {
 
     private static final int SMALL_BYTES = 100;
 
-    private final List<Node> nodes = List.of(new Node(0), new Node(1), new Node(2));
+    private List<Node> nodes = List.of();
     private final SplittableRandom random = new SplittableRandom(1);
+
+    @RegisterExtension
+    @SuppressWarnings("this-escape") // JUnit calls the fixture after the construction.
+    final SharedFixture fixture = new SharedFixture(this::createGroup, this::stopAll);
+
+    /** Prepares the empty storage of a new group. */
+    protected abstract void prepare(Path directory) throws IOException;
 
     /** Returns a new log on the member's existing storage. */
     protected abstract GroupLog newLog(int nodeId) throws IOException;
@@ -54,6 +63,11 @@ public abstract class GroupLogSuite {
 
     /** Releases the resources of the subclass, after all logs have been closed. */
     protected void release() {}
+
+    private void createGroup(Path directory) throws IOException {
+        prepare(directory);
+        nodes = List.of(new Node(0), new Node(1), new Node(2));
+    }
 
     @BeforeEach
     final void startAll() {
@@ -65,8 +79,7 @@ public abstract class GroupLogSuite {
         }
     }
 
-    @AfterAll
-    final void stopAll() {
+    private void stopAll() {
         nodes.forEach(Node::stop);
         release();
     }

@@ -2,14 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.cluster.group;
 
+import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
+@SuppressWarnings("NullAway.Init") // The suite calls prepare first.
 final class SimulatedGroupTest extends GroupLogSuite {
-    private final SimulatedGroup group =
-            new SimulatedGroup(SIZE, MAX_LOG_BYTES, new SplittableRandom(1));
+    private SimulatedGroup group;
 
-    SimulatedGroupTest() {
+    @Override
+    protected void prepare(Path directory) {
+        group = new SimulatedGroup(SIZE, MAX_LOG_BYTES, new SplittableRandom(1));
         group.setLossy(true);
     }
 

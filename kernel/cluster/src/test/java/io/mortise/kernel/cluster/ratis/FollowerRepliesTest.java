@@ -48,7 +48,6 @@ import java.util.concurrent.TimeoutException;
  * connection reset.
  */
 @Timeout(120)
-@Tag("system")
 @Tag("no-rerun")
 final class FollowerRepliesTest {
     private static final int NO_ELECTIONS_MILLIS = 600_000;

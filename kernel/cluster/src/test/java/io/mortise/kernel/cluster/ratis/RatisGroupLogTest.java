@@ -17,7 +17,6 @@ import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.FreePorts;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,13 +28,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /** Runs the contract's suite against three Ratis servers on loopback. */
 @Tag("system")
 @Tag("no-rerun")
 final class RatisGroupLogTest {
-    private static final int ELECTION_TIMEOUT_MILLIS = 300;
+    /**
+     * After an unplanned election the suite repeats its proposals, which can exceed the log's
+     * limit.
+     */
+    private static final int ELECTION_TIMEOUT_MILLIS = 2_000;
+
     private static final long MAX_LOG_BYTES = GroupLogSuite.MAX_LOG_BYTES;
 
     @Nested
@@ -96,27 +99,19 @@ final class RatisGroupLogTest {
         public void behind(String why) {}
     }
 
+    @SuppressWarnings("NullAway.Init") // The suite calls prepare first.
     abstract static class RatisSuite extends GroupLogSuite {
-        private final VirtualThreadScheduler scheduler = new VirtualThreadScheduler("ratis-test");
-        private final List<Member> members =
-                IntStream.range(0, SIZE)
-                        .mapToObj(
-                                id ->
-                                        new Member(
-                                                id,
-                                                "disk" + id,
-                                                "127.0.0.1",
-                                                FreePorts.range(1),
-                                                Membership.VOTER))
-                        .toList();
-
+        private VirtualThreadScheduler scheduler;
+        private List<Member> members;
         private Path root;
         private @Nullable ClusterKey key;
 
         abstract @Nullable ClusterKey key(Path directory) throws IOException;
 
-        @BeforeAll
-        final void prepare(@TempDir Path directory) throws IOException {
+        @Override
+        protected final void prepare(Path directory) throws IOException {
+            scheduler = new VirtualThreadScheduler("ratis-test");
+            members = TestMember.threeMembers();
             root = directory;
             key = key(directory);
         }

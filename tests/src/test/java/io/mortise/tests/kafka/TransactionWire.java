@@ -197,7 +197,7 @@ final class TransactionWire implements AutoCloseable {
         return answer().errorCounts().keySet().iterator().next();
     }
 
-    private void ask(ApiMessage message, int version) throws IOException {
+    void ask(ApiMessage message, int version) throws IOException {
         var header = new RequestHeader(ApiKeys.forId(message.apiKey()), (short) version, "wire", 1);
         byte[] bytes =
                 Utils.toArray(
@@ -209,7 +209,7 @@ final class TransactionWire implements AutoCloseable {
         unanswered.add(header);
     }
 
-    private AbstractResponse answer() throws IOException {
+    AbstractResponse answer() throws IOException {
         var in = new DataInputStream(socket.getInputStream());
         return AbstractResponse.parseResponse(
                 ByteBuffer.wrap(in.readNBytes(in.readInt())), unanswered.remove());

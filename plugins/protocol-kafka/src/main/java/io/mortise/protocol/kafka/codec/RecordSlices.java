@@ -27,6 +27,7 @@ import java.util.List;
 public final class RecordSlices implements BaseRecords {
     private final FetchedBatches slice;
     private final List<ReferenceCounted> parts = new ArrayList<>(2);
+    private int sizeInBytes;
     private Registration charged = () -> {};
 
     /**
@@ -38,9 +39,23 @@ public final class RecordSlices implements BaseRecords {
     public RecordSlices(
             FetchedBatches slice, boolean sendFile, ByteBufAllocator allocator, MemoryBudget budget)
             throws IOException {
+        this(slice, slice.parts(), sendFile, allocator, budget);
+    }
+
+    /**
+     * Like the other constructor, but sends only {@code selected}, which are views of the slice.
+     */
+    public RecordSlices(
+            FetchedBatches slice,
+            List<FetchedBatches.Part> selected,
+            boolean sendFile,
+            ByteBufAllocator allocator,
+            MemoryBudget budget)
+            throws IOException {
         this.slice = slice;
         try {
-            for (FetchedBatches.Part part : slice.parts()) {
+            for (FetchedBatches.Part part : selected) {
+                sizeInBytes += part.length();
                 parts.add(
                         switch (part) {
                             case FetchedBatches.Memory memory -> memory.bytes().retainedDuplicate();
@@ -88,7 +103,7 @@ public final class RecordSlices implements BaseRecords {
 
     @Override
     public int sizeInBytes() {
-        return slice.sizeInBytes();
+        return sizeInBytes;
     }
 
     /** Releases all buffers and file regions without sending them. */

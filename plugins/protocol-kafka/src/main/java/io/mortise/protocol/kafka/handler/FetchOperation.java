@@ -21,12 +21,14 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -56,6 +58,9 @@ final class FetchOperation {
      * kafka-python 2.0 uses version 4, and crashes on a response that has batches but no records.
      */
     private static final int MIN_VERSION_FOR_EMPTY_BATCH = 5;
+
+    /** The highest version that kafka-go's Reader sends. */
+    private static final int KAFKA_GO_VERSION = 10;
 
     /** Enough for a block that is cached. */
     private static final int MIN_COLD_WAIT_MILLIS = 50;
@@ -295,6 +300,7 @@ final class FetchOperation {
             RecordSlices records =
                     new RecordSlices(
                             batches,
+                            partsToSend(batches),
                             connection.sendFile(),
                             connection.allocator(),
                             connection.memory());
@@ -313,27 +319,60 @@ final class FetchOperation {
     }
 
     /**
+     * Returns true if the request has the form that kafka-go's Reader sends; its client id is
+     * configurable. That client (0.4.50) panics at two consecutive empty batches, and can return to
+     * offset 1 after a lone one, so it gets none. Java clients that send the same version need an
+     * empty batch to reach the end of a partition, and differ in that they ask for a session.
+     */
+    private boolean mayBeKafkaGo() {
+        return request.version() == KAFKA_GO_VERSION
+                && request.message().sessionEpoch() == FetchMetadata.FINAL_EPOCH;
+    }
+
+    /** Closes the batches if it throws. */
+    private List<FetchedBatches.Part> partsToSend(FetchedBatches batches) throws IOException {
+        try {
+            return mayBeKafkaGo() ? EmptyBatches.omit(batches.parts()) : batches.parts();
+        } catch (IOException e) {
+            batches.close();
+            throw e;
+        }
+    }
+
+    /**
      * Skips batches that hold no record. They do not count towards the minimum size of the
      * response. Closes the batches unless it returns false.
      */
     private boolean skipIfEmpty(FetchSlot slot, FetchedBatches batches) throws IOException {
-        ByteBuffer last;
+        EmptyRanges.Range range;
         try {
-            last = EmptyBatches.lastIfAllEmpty(batches);
+            range = emptyRange(slot, batches);
         } catch (IOException e) {
             batches.close();
             throw e;
         }
         Partition log = slot.readable();
-        if (last == null || log == null) {
+        if (range == null || log == null) {
             return false;
         }
-        var range = new EmptyRanges.Range(slot.fetchOffset(), batches.nextOffset(), last);
         batches.close();
         slot.skip(range);
         connection.emptyRanges().put(log, range);
         moreToRead |= range.end() < slot.end(log);
         return true;
+    }
+
+    private EmptyRanges.@Nullable Range emptyRange(FetchSlot slot, FetchedBatches batches)
+            throws IOException {
+        ByteBuffer last = EmptyBatches.lastIfAllEmpty(batches);
+        if (last != null) {
+            return new EmptyRanges.Range(slot.fetchOffset(), batches.nextOffset(), last);
+        }
+        // kafka-go stays after the last record of a compressed batch, and would fetch it forever.
+        long end = mayBeKafkaGo() ? EmptyBatches.endOfEmptyTail(batches, slot.readOffset()) : -1;
+        return end > slot.readOffset()
+                ? new EmptyRanges.Range(slot.fetchOffset(), end, ByteBuffer.allocate(0))
+                : null;
     }
 
     private void decide() {
@@ -365,8 +404,13 @@ final class FetchOperation {
 
     private void waitForMore() {
         if (deadline == null) {
-            int millis =
+            long millis =
                     Math.max(request.message().maxWaitMs(), awaitsCold ? MIN_COLD_WAIT_MILLIS : 0);
+            if (mayBeKafkaGo()) {
+                // It rounds its wait down, and reconnects if a response without records comes
+                // early while it is behind the high watermark.
+                millis++;
+            }
             deadline = connection.loop().schedule(this::endWait, millis, TimeUnit.MILLISECONDS);
         }
         targets.await(connection.loop(), this::readAgain);
@@ -399,7 +443,9 @@ final class FetchOperation {
                 if (peer != null) {
                     slot.trace(tracing, peer);
                 }
-                slot.answer(response, request.version() >= MIN_VERSION_FOR_EMPTY_BATCH);
+                slot.answer(
+                        response,
+                        request.version() >= MIN_VERSION_FOR_EMPTY_BATCH && !mayBeKafkaGo());
             }
         }
         connection.traffic().deliveries().add(offsets);

@@ -20,10 +20,11 @@ public final class EmptyRanges {
     private static final int MAX_PARTITIONS = 1024;
 
     /**
-     * Offsets that hold only empty batches.
+     * Offsets that hold no records.
      *
      * @param end exclusive
-     * @param lastBatch a copy of the last batch in the range
+     * @param lastBatch a copy of the last batch in the range, or no bytes if that batch has earlier
+     *     records
      */
     public record Range(long start, long end, ByteBuffer lastBatch) {}
 

@@ -35,6 +35,7 @@ final class NameServer implements Registration {
     /** The topic whose route producers use for a topic that their first send will create. */
     static final String TEMPLATE_TOPIC = "TBW102";
 
+    private static final String TRACE_TOPIC = "RMQ_SYS_TRACE_TOPIC";
     private static final int INHERITABLE = 1;
     private static final int MAX_VALUES = 10_000;
     private static final int MAX_VALUE_CHARACTERS = 4096;
@@ -74,6 +75,9 @@ final class NameServer implements Registration {
         } else if (name.equals(TEMPLATE_TOPIC) && services.settings().autoCreateTopics()) {
             int queues = services.broker().topics().defaultPartitions();
             route(request, queues, queues, both | INHERITABLE);
+        } else if (name.equals(TRACE_TOPIC) && services.settings().autoCreateTopics()) {
+            // The Go client does not use the template for traces. The first send creates the topic.
+            route(request, 1, 1, both);
         } else if (name.startsWith(Names.RETRY)
                 || name.equals(replyTopic(services.settings()))
                 || name.equals(services.settings().brokerName())
@@ -166,7 +170,7 @@ final class NameServer implements Registration {
                                 services.settings().brokerName(),
                                 services.settings().clusterName(),
                                 replyTopic(services.settings()),
-                                "RMQ_SYS_TRACE_TOPIC")));
+                                TRACE_TOPIC)));
     }
 
     void value(Request request) {

@@ -3,12 +3,16 @@
 package io.mortise.spi.queue;
 
 import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.broker.StoredMessage;
 
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * A queue of the messages that were published while one of its filters matched them. Each message
@@ -92,6 +96,20 @@ public interface Queue {
      * publisher before this call, and every earlier settlement by the calling thread.
      */
     CompletionStage<QueueCounts> counts(Executor executor);
+
+    /**
+     * Reads the oldest ready message for monitoring, without delivering it.
+     *
+     * @param mapper extracts a value from the borrowed message. It runs on a thread of the broker
+     *     and must not block
+     * @return a stage with the value, which is empty if no message is ready, or if the message is
+     *     only in the object store or cannot be read within a few seconds
+     */
+    default <T> CompletionStage<Optional<T>> peek(
+            Function<StoredMessage, T> mapper, Executor executor) {
+        return CompletableFuture.supplyAsync(
+                Optional::empty, executor); // for a queue without a log
+    }
 
     /**
      * Drops all ready messages. Messages that are in flight to consumers remain.

@@ -6,6 +6,7 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.DeathReason;
 import io.mortise.spi.queue.Queue;
@@ -19,10 +20,12 @@ import io.netty.buffer.Unpooled;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * An in-memory FIFO queue that delivers to its consumers in round-robin order. The only queue
@@ -157,6 +160,13 @@ public final class MemoryQueue implements Queue {
                 new QueueSpec(
                         spec.tenant(), spec.name(), spec.durable(), options, spec.attributes());
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public synchronized <T> CompletionStage<Optional<T>> peek(
+            Function<StoredMessage, T> mapper, Executor executor) {
+        Optional<T> value = ready.stream().findFirst().map(mapper);
+        return CompletableFuture.supplyAsync(() -> value, executor);
     }
 
     @Override

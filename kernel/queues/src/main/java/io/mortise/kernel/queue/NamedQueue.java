@@ -20,6 +20,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.ShareStrategy;
+import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
@@ -35,9 +36,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -300,6 +303,24 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return ask(
                 executor,
                 reply -> reader.statistics().take(counts -> complete(reply, counts, null)));
+    }
+
+    @Override
+    public <T> CompletionStage<Optional<T>> peek(
+            Function<StoredMessage, T> mapper, Executor executor) {
+        // Taking the statistics finds the age of each partition's first message.
+        return this.<CompletionStage<Optional<T>>>ask(
+                        Runnable::run,
+                        reply ->
+                                reader.statistics()
+                                        .take(
+                                                _ ->
+                                                        complete(
+                                                                reply,
+                                                                OldestMessage.read(reader, mapper),
+                                                                null)))
+                .thenCompose(Function.identity())
+                .whenCompleteAsync((_, _) -> {}, executor);
     }
 
     /**

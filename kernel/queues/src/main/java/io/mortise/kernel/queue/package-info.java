@@ -5,10 +5,10 @@
  * executor, {@link io.mortise.kernel.queue.executor.QueueExecutor}, which reads and dispatches its
  * messages; consumers are called on their own event loops. See docs/internals/queues.md.
  *
- * <p>Imports {@code delivery}, {@code delivery.feed}, {@code delivery.message}, {@code
- * queue.backlog}, {@code queue.core}, {@code queue.count}, {@code queue.executor}, {@code
- * queue.offset}, {@code queue.reader}, {@code queue.store}, {@code routing}, {@code selector},
- * {@code state}.
+ * <p>Imports {@code delivery}, {@code delivery.feed}, {@code delivery.lookup}, {@code
+ * delivery.message}, {@code queue.backlog}, {@code queue.core}, {@code queue.count}, {@code
+ * queue.executor}, {@code queue.offset}, {@code queue.reader}, {@code queue.store}, {@code
+ * routing}, {@code selector}, {@code state}.
  *
  * <ul>
  *   <li>A message is with one consumer at a time. Acknowledged messages are not redelivered; all

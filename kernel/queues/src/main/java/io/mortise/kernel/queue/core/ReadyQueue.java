@@ -199,6 +199,12 @@ public final class ReadyQueue extends BacklogMerge.Input
         return !waiting.isEmpty() && first() == seen ? seenMillis : -1;
     }
 
+    /** Returns true if the first message has been waiting longer than that of {@code other}. */
+    public boolean isOlderThan(ReadyQueue other) {
+        int order = Long.compare(oldestMillis(), other.oldestMillis());
+        return order == 0 ? bound() < other.bound() : order < 0;
+    }
+
     /** Records the key and start time of the first message, which was read but stays ready. */
     public void see(RecordView record) {
         nextIs(record);

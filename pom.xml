@@ -121,6 +121,8 @@
         <iceberg-httpclient.version>5.6.4</iceberg-httpclient.version>
         <commons-io.version>2.20.0</commons-io.version>
         <parquet.version>1.18.2</parquet.version>
+        <hop.version>5.4.0</hop.version>
+        <hop-old.version>5.0.0</hop-old.version>
         <rabbitmq-client.version>5.38.0</rabbitmq-client.version>
         <opensearch.version>3.9.0</opensearch.version>
         <log4j.version>2.25.5</log4j.version>
@@ -1103,6 +1105,11 @@
                 <groupId>com.rabbitmq</groupId>
                 <artifactId>amqp-client</artifactId>
                 <version>${rabbitmq-client.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.rabbitmq</groupId>
+                <artifactId>http-client</artifactId>
+                <version>${hop.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.springframework.amqp</groupId>

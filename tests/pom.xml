@@ -287,6 +287,11 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>com.rabbitmq</groupId>
+            <artifactId>http-client</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.springframework.amqp</groupId>
             <artifactId>spring-rabbit</artifactId>
             <scope>test</scope>
@@ -455,6 +460,25 @@
                                 </artifactItem>
                             </artifactItems>
                             <outputDirectory>${project.build.directory}/rocketmq4</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <!-- The older Hop runs in a class loader of its own. -->
+                        <id>old-hop</id>
+                        <phase>process-test-resources</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>com.rabbitmq</groupId>
+                                    <artifactId>http-client</artifactId>
+                                    <version>${hop-old.version}</version>
+                                </artifactItem>
+                            </artifactItems>
+                            <stripVersion>true</stripVersion>
+                            <outputDirectory>${project.build.directory}/hop-old</outputDirectory>
                         </configuration>
                     </execution>
                     <execution>

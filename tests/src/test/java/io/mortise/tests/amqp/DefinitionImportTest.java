@@ -146,4 +146,28 @@ class DefinitionImportTest {
         String policy = "{'pattern': '%s', 'definition': {'max-length': 5}}".formatted(pattern);
         api.refused(400, why, "PUT", "policies/%2F/odd", policy);
     }
+
+    @Test
+    void importerGetsPermissionsOnlyInNewHostsForWhichTheFileHasNone(@TempDir Path folder)
+            throws Exception {
+        try (var own = AmqpBroker.startWithUsers(folder);
+                var guest = new ManagementClient(own);
+                var importer = new ManagementClient(own, "boss", "secret")) {
+            guest.expect(
+                    201, "PUT", "users/boss", "{'password': 'secret', 'tags': 'administrator'}");
+            guest.expect(201, "PUT", "vhosts/existing", "");
+            importer.post(
+                    "definitions",
+                    """
+                    {'vhosts': [{'name': 'existing'}, {'name': 'new'}, {'name': 'narrow'}],
+                     'permissions': [{'user': 'boss', 'vhost': 'narrow',
+                                      'configure': '', 'write': '', 'read': '^a'}]}
+                    """);
+            assertThat(importer.get("permissions/new/boss").path("read").asText()).isEqualTo(".*");
+            assertThat(importer.get("permissions/narrow/boss").path("read").asText())
+                    .isEqualTo("^a");
+            importer.expect(201, "PUT", "queues/new/q", "{'durable': true}");
+            importer.expect(404, "GET", "permissions/existing/boss", "");
+        }
+    }
 }

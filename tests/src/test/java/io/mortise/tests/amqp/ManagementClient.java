@@ -3,11 +3,14 @@
 package io.mortise.tests.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+
+import io.mortise.spi.testing.Await;
 
 import java.io.IOException;
 import java.net.URI;
@@ -15,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Base64;
+import java.util.concurrent.Callable;
 
 /** Speaks RabbitMQ's management API as one user. */
 final class ManagementClient implements AutoCloseable {
@@ -82,6 +86,11 @@ final class ManagementClient implements AutoCloseable {
         JsonNode answer = JSON.readTree(response.body());
         assertThat(answer.path("error").isTextual()).isTrue();
         assertThat(answer.path("reason").asText()).contains(reason);
+    }
+
+    /** Waits for a condition that makes requests. */
+    static void await(String what, Callable<Boolean> condition) {
+        Await.until(what, () -> assertDoesNotThrow(condition::call));
     }
 
     @Override

@@ -92,7 +92,9 @@ class MonitoringTest {
         assertThat(queue.path("message_stats").path("publish").asInt()).isEqualTo(10);
         assertThat(queue.path("message_stats").path("deliver").asInt()).isEqualTo(3);
         assertThat(queue.path("message_stats").path("deliver_details").has("rate")).isTrue();
-        assertThat(queue.path("idle_since").asText()).startsWith("2");
+        ManagementClient.await(
+                "the queue is idle", () -> api.get("queues/%2F/orders").has("idle_since"));
+        assertThat(api.get("queues/%2F/orders").path("idle_since").asText()).startsWith("2");
         assertThat(queue.path("exclusive_consumer_tag").asText()).isEqualTo("eater");
     }
 

@@ -21,6 +21,7 @@ import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,9 +32,11 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** The routes for {@code /bindings} and for the bindings of an exchange or queue. */
 final class BindingRoutes {
+    private static final Pattern LITERAL_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final Comparator<Binding> ORDER =
             Comparator.comparing(Binding::source)
                     .thenComparing(Binding::destination)
@@ -140,10 +143,7 @@ final class BindingRoutes {
      * Returns the properties key, which identifies a binding among those with the same endpoints.
      */
     private static String key(Binding binding) {
-        String key =
-                URLEncoder.encode(binding.routingKey(), StandardCharsets.UTF_8)
-                        .replace("~", "%7E")
-                        .replace("*", "%2A");
+        String key = escape(binding.routingKey());
         if (binding.arguments().isEmpty()) {
             return key.isEmpty() ? "~" : key;
         }
@@ -159,9 +159,24 @@ final class BindingRoutes {
                         .encodeToString(ByteBufUtil.getBytes(table));
     }
 
+    private static String escape(String routingKey) {
+        return URLEncoder.encode(routingKey, StandardCharsets.UTF_8).replace("*", "%2A");
+    }
+
+    /**
+     * Converts a requested properties key to the form of {@link #key}. Ansible and Hop do not
+     * escape the routing key in it, and other clients escape other characters.
+     */
+    private static String normalize(String key) {
+        int end = key.contains("~") ? key.indexOf('~') : key.length();
+        String routingKey = LITERAL_PERCENT.matcher(key.substring(0, end)).replaceAll("%25");
+        return escape(URLDecoder.decode(routingKey, StandardCharsets.UTF_8)) + key.substring(end);
+    }
+
     private Binding find(Call call, TenantId tenant) {
+        String requested = normalize(call.variable("key"));
         return all(hosts.of(tenant))
-                .filter(isBetween(call).and(it -> key(it).equals(call.variable("key"))))
+                .filter(isBetween(call).and(it -> key(it).equals(requested)))
                 .findFirst()
                 .orElseThrow(ApiException::notFound);
     }

@@ -47,12 +47,10 @@ record Call(
         return "true".equals(query.get(name));
     }
 
-    /** The body's members; none if there is no body. */
+    /** The body's members; none if there is no body, or if it is JSON's null, which Hop sends. */
     Fields body() {
-        if (content.length == 0) {
-            return new Fields(Map.of());
-        }
-        return Fields.of(ManagementJson.read(content));
+        Object body = content.length == 0 ? null : ManagementJson.read(content);
+        return body == null ? new Fields(Map.of()) : Fields.of(body);
     }
 
     /** Refuses the request if the caller does not have the tag. */

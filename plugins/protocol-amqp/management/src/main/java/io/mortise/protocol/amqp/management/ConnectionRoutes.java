@@ -3,6 +3,7 @@
 package io.mortise.protocol.amqp.management;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
+import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.codec.ReplyCode;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
@@ -100,7 +101,12 @@ final class ConnectionRoutes {
         Map<String, Long> bytes = new LinkedHashMap<>();
         bytes.put("recv_oct", it.receivedBytes());
         bytes.put("send_oct", it.outbox().sentBytes());
-        return rates.add(it, about(it), bytes);
+        Map<String, @Nullable Object> row = about(it);
+        FieldValue name = it.properties().get("connection_name");
+        if (name != null && name.value() instanceof String text) {
+            row.put("user_provided_name", text);
+        }
+        return rates.add(it, row, bytes);
     }
 
     private Map<String, @Nullable Object> about(ClientConnection it) {

@@ -14,6 +14,8 @@ import java.util.Map;
 
 /** Converts consumers to their JSON representation in the API. */
 final class ConsumerRows {
+    private static final String SINGLE_ACTIVE = "single_active";
+
     private final ManagementContext inside;
     private final Clients clients;
 
@@ -31,16 +33,18 @@ final class ConsumerRows {
 
     private Map<String, @Nullable Object> row(ClientChannel channel, ChannelConsumer consumer) {
         ClientConnection connection = channel.connection();
+        DeclaredQueue queue =
+                inside.hosts().of(connection.principal().tenant()).queue(consumer.queue());
         boolean active = consumer.consumer().active();
         return ManagementJson.object(
                 "consumer_tag", consumer.tag(),
                 "ack_required", consumer.settles(),
                 "active", active,
-                "activity_status", active ? "up" : "waiting",
+                "activity_status", activityStatus(queue, active),
                 "exclusive", consumer.terms().exclusive(),
                 "prefetch_count", consumer.terms().prefetch(),
                 "arguments", Tables.json(consumer.terms().arguments()),
-                "consumer_timeout", Math.max(0, timeoutMillis(connection, consumer)),
+                "consumer_timeout", Math.max(0, timeoutMillis(queue, consumer)),
                 "queue",
                         ManagementJson.object(
                                 "name", consumer.queue(), "vhost", connection.virtualHost()),
@@ -55,15 +59,20 @@ final class ConsumerRows {
                                 "user", connection.userName()));
     }
 
-    private long timeoutMillis(ClientConnection connection, ChannelConsumer consumer) {
+    private static String activityStatus(@Nullable DeclaredQueue queue, boolean active) {
+        if (!active) {
+            return "waiting";
+        }
+        return queue != null && queue.settings().options().singleActiveConsumer()
+                ? SINGLE_ACTIVE
+                : "up";
+    }
+
+    private static long timeoutMillis(@Nullable DeclaredQueue queue, ChannelConsumer consumer) {
         long own = consumer.terms().timeoutMillis();
-        DeclaredQueue queue =
-                own >= 0
-                        ? null
-                        : inside.hosts()
-                                .of(connection.principal().tenant())
-                                .queue(consumer.queue());
-        return queue == null ? own : queue.settings().options().acknowledgeWithinMillis();
+        return own >= 0 || queue == null
+                ? own
+                : queue.settings().options().acknowledgeWithinMillis();
     }
 
     /** Adds the consumer details to a queue's row. Blocks. */
@@ -73,15 +82,14 @@ final class ConsumerRows {
         List<Map<String, @Nullable Object>> consumers = clients.gather(this::add);
         consumers.removeIf(row -> !name.equals(row.get("queue")));
         queue.put("consumer_details", consumers);
-        queue.put("exclusive_consumer_tag", tag(consumers, "exclusive"));
-        boolean single = consumers.stream().anyMatch(it -> Boolean.FALSE.equals(it.get("active")));
-        queue.put("single_active_consumer_tag", single ? tag(consumers, "active") : null);
+        queue.put("exclusive_consumer_tag", tag(consumers, "exclusive", true));
+        queue.put("single_active_consumer_tag", tag(consumers, "activity_status", SINGLE_ACTIVE));
     }
 
     private static @Nullable Object tag(
-            List<Map<String, @Nullable Object>> consumers, String flag) {
+            List<Map<String, @Nullable Object>> consumers, String field, Object value) {
         return consumers.stream()
-                .filter(it -> Boolean.TRUE.equals(it.get(flag)))
+                .filter(it -> value.equals(it.get(field)))
                 .map(it -> it.get("consumer_tag"))
                 .findFirst()
                 .orElse(null);

@@ -4,9 +4,11 @@ package io.mortise.protocol.amqp.management;
 
 import io.mortise.protocol.amqp.codec.method.ExchangeDeclare;
 import io.mortise.protocol.amqp.codec.method.ExchangeDelete;
+import io.mortise.protocol.amqp.host.Policy;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.ExchangeCounts;
 import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.Principal;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -25,10 +28,12 @@ final class ExchangeRoutes {
 
     private final ManagementContext inside;
     private final VirtualHosts hosts;
+    private final Rates rates;
 
     private ExchangeRoutes(ManagementContext inside) {
         this.inside = inside;
         this.hosts = inside.hosts();
+        this.rates = new Rates(inside.context().clock());
     }
 
     static void add(Routes routes, ManagementContext inside) {
@@ -61,7 +66,22 @@ final class ExchangeRoutes {
         return all;
     }
 
-    static Map<String, @Nullable Object> row(Exchange exchange, TenantId tenant) {
+    private Map<String, @Nullable Object> row(Exchange exchange, TenantId tenant) {
+        VirtualHost host = hosts.of(tenant);
+        Map<String, @Nullable Object> row = about(exchange, tenant);
+        Policy policy = host.policies().ofExchange(exchange.name()).policy();
+        if (policy != null && !exchange.name().equals(Exchange.DEFAULT)) {
+            row.put("policy", policy.name());
+        }
+        ExchangeCounts counts = host.table().counts(exchange.name());
+        Map<String, Long> stats = new LinkedHashMap<>();
+        stats.put("publish_in", counts.published());
+        stats.put("publish_out", counts.routed());
+        row.put("message_stats", rates.add(counts, new LinkedHashMap<>(), stats));
+        return row;
+    }
+
+    private static Map<String, @Nullable Object> about(Exchange exchange, TenantId tenant) {
         return ManagementJson.object(
                 "name", exchange.name(),
                 "vhost", VirtualHosts.name(tenant),

@@ -120,7 +120,7 @@ final class HealthRoutes {
 
     /** Checks the node in the path. Any name that is not a member's means the reached node. */
     private Object namedNode(Call call) {
-        String name = call.variable("node");
+        String name = inside.resolveNodeName(call.variable("node"));
         List<Integer> named =
                 inside.broker().replicas().all().stream()
                         .filter(id -> ManagementContext.nodeName(id).equals(name))

@@ -93,13 +93,8 @@ final class HostRoutes {
     private Object put(Call call) {
         call.need(Tag.ADMINISTRATOR);
         TenantId tenant = tenant(call.variable("vhost"));
-        boolean created = declare(tenant, metadata(hosts.metadata(tenant), call.body()));
-        if (created && !call.caller().principal().anonymous()) {
-            // As in RabbitMQ, the creator gets all permissions in the new virtual host.
-            Permission all = new Permission(call.caller().name(), ".*", ".*", ".*");
-            permissions.put(call.seenHost(hosts), all);
-        }
-        return Answer.put(created);
+        return Answer.put(
+                declare(call.caller(), tenant, metadata(hosts.metadata(tenant), call.body())));
     }
 
     /**
@@ -154,11 +149,17 @@ final class HostRoutes {
         return said == null ? metadata.optional(name) : said;
     }
 
-    /** Creates or updates a virtual host, and returns true if it is new. */
-    boolean declare(TenantId tenant, HostMetadata metadata) {
+    /**
+     * Creates or updates a virtual host, and returns true if it is new. As in RabbitMQ, the user
+     * who creates it gets all permissions in it.
+     */
+    boolean declare(Caller caller, TenantId tenant, HostMetadata metadata) {
         boolean there = hosts.exists(tenant);
         if (!there || !metadata.equals(hosts.metadata(tenant))) {
             hosts.declare(tenant, metadata).toCompletableFuture().join();
+        }
+        if (!there && !caller.principal().anonymous() && !caller.principal().isBroker()) {
+            permissions.put(tenant, new Permission(caller.name(), ".*", ".*", ".*"));
         }
         return !there;
     }

@@ -103,7 +103,7 @@ final class ImportPlan {
                     TenantId tenant = HostRoutes.tenant(name);
                     HostMetadata metadata = HostRoutes.metadata(hosts.metadata(tenant), it);
                     imported.put(name, host(tenant, metadata));
-                    then("vhost '" + name + "'", () -> routes.declare(tenant, metadata));
+                    then("vhost '" + name + "'", () -> routes.declare(caller, tenant, metadata));
                 });
     }
 

@@ -43,6 +43,9 @@ public record ManagementContext(
     /** The RabbitMQ version whose API is emulated. */
     public static final String RABBITMQ = AmqpSettings.RABBITMQ_VERSION;
 
+    private static final String NODE_PREFIX = "mortise@";
+    private static final String RABBIT_PREFIX = "rabbit@";
+
     /** Mortise's own version. */
     public static String version() {
         String version = ManagementContext.class.getPackage().getImplementationVersion();
@@ -59,7 +62,20 @@ public record ManagementContext(
     }
 
     public static String nodeName(int nodeId) {
-        return "mortise@" + nodeId;
+        return NODE_PREFIX + nodeId;
+    }
+
+    /**
+     * Resolves the names of tools that can ask only for {@code rabbit@HOST}. A single node answers
+     * to every host; in a cluster, the host must be a node id. Other names are returned unchanged.
+     */
+    String resolveNodeName(String name) {
+        if (!name.startsWith(RABBIT_PREFIX)) {
+            return name;
+        }
+        return broker().otherMembers().isEmpty()
+                ? nodeName()
+                : NODE_PREFIX + name.substring(RABBIT_PREFIX.length());
     }
 
     static List<String> nodeNames(List<Integer> nodeIds) {

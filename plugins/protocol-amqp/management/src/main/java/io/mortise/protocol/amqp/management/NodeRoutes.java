@@ -67,6 +67,7 @@ final class NodeRoutes {
         routes.add("GET", "/nodes", nodes::list);
         routes.add("GET", "/auth/attempts/{node}", nodes::logins);
         routes.add("GET", "/nodes/{name}", nodes::show);
+        routes.add("GET", "/nodes/{name}/memory", nodes::showMemory);
     }
 
     private Object overview(Call call) {
@@ -203,14 +204,30 @@ final class NodeRoutes {
     }
 
     private Object show(Call call) {
+        Map<String, @Nullable Object> node = find(call);
+        if (call.flag("memory")) {
+            node.put("memory", memory(node));
+        }
+        return Listing.columns(call.query(), node);
+    }
+
+    private Object showMemory(Call call) {
+        return ManagementJson.object("memory", memory(find(call)));
+    }
+
+    /** Returns the used heap as the runtime's total, or null for a node that is down. */
+    private static @Nullable Object memory(Map<String, @Nullable Object> node) {
+        Object used = node.get("mem_used");
+        return used == null ? null : Map.of("total", Map.of("erlang", used));
+    }
+
+    private Map<String, @Nullable Object> find(Call call) {
         call.need(Tag.MONITORING);
-        String name = call.variable("name");
-        return Listing.columns(
-                call.query(),
-                rows().stream()
-                        .filter(it -> name.equals(it.get("name")))
-                        .findFirst()
-                        .orElseThrow(ApiException::notFound));
+        String name = inside.resolveNodeName(call.variable("name"));
+        return rows().stream()
+                .filter(it -> name.equals(it.get("name")))
+                .findFirst()
+                .orElseThrow(ApiException::notFound);
     }
 
     /** Returns a row for each node. This node is first, for scripts that read only one row. */

@@ -15,7 +15,6 @@ import io.mortise.spi.queue.QueueCounts;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -25,6 +24,8 @@ import java.util.function.Supplier;
 
 /** Converts queues to their JSON representation in the API. */
 final class QueueRows {
+    private static final long IDLE_AFTER_MILLIS = 5_000;
+
     private final ManagementContext inside;
     private final Rates rates;
     private final Rates flows;
@@ -38,7 +39,7 @@ final class QueueRows {
     /** Completes with a supplier of the row, or with null if the queue was deleted meanwhile. */
     CompletableFuture<@Nullable Supplier<Map<String, @Nullable Object>>> of(
             DeclaredQueue queue, TenantId tenant) {
-        return Totals.counts(queue, inside.hosts().of(tenant))
+        return Totals.countsWithHeadTimestamp(queue, inside.hosts().of(tenant))
                 .thenApply(counts -> counts == null ? null : () -> row(queue, tenant, counts));
     }
 
@@ -81,7 +82,7 @@ final class QueueRows {
         if (counts.oldestMillis() >= 0) {
             row.put("head_message_timestamp", counts.oldestMillis() / 1000);
         }
-        row.put("idle_since", idleSince(queue, counts));
+        addIdleSince(row, queue, counts);
         Map<String, Long> stats = new LinkedHashMap<>();
         stats.put("publish", counts.arrived());
         stats.putAll(MessageStats.outgoing(queue.flowSoFar()::of));
@@ -118,12 +119,14 @@ final class QueueRows {
         row.put("message_bytes_persistent", Math.max(0, ready) + Math.max(0, unacknowledged));
     }
 
-    /** Returns the time of the queue's last activity: a publish, a delivery or a client request. */
-    private String idleSince(DeclaredQueue queue, QueueCounts counts) {
+    /** Adds the time of the last publish, delivery or client request, unless the queue is busy. */
+    private void addIdleSince(
+            Map<String, @Nullable Object> row, DeclaredQueue queue, QueueCounts counts) {
+        long now = inside.context().clock().wallMillis();
         long nanos = inside.context().clock().nanoTime() - queue.usedNanos();
-        long used = inside.context().clock().wallMillis() - TimeUnit.NANOSECONDS.toMillis(nanos);
-        return Instant.ofEpochMilli(Math.max(used, counts.newestMillis()))
-                .truncatedTo(ChronoUnit.MILLIS)
-                .toString();
+        long active = Math.max(now - TimeUnit.NANOSECONDS.toMillis(nanos), counts.newestMillis());
+        if (now - active >= IDLE_AFTER_MILLIS) {
+            row.put("idle_since", Instant.ofEpochMilli(active).toString());
+        }
     }
 }

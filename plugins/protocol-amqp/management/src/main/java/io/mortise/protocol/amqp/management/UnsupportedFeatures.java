@@ -15,12 +15,16 @@ final class UnsupportedFeatures {
 
     static void add(Routes routes, ManagementContext inside) {
         VirtualHosts hosts = inside.hosts();
-        routes.list(
-                "/parameters",
-                call -> {
-                    call.hosts(hosts);
-                    return List.of();
-                });
+        for (String path : List.of("/shovels", "/federation-links")) {
+            routes.list(
+                    path,
+                    call -> {
+                        call.hosts(hosts);
+                        return List.of();
+                    });
+        }
+        routes.add("GET", "/parameters", _ -> List.of());
+        routes.add("GET", "/parameters/{component}", _ -> List.of());
         routes.add("GET", "/parameters/{component}/{vhost}", _ -> List.of());
         // RabbitMQ gives this response for a component that no plugin provides.
         routes.add(

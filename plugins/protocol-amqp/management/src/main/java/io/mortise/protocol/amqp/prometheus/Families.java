@@ -111,7 +111,8 @@ final class Families {
                                 it -> it.bytes(it.counts.inFlight())),
                         Metric.gauge(
                                 "queue_head_message_timestamp",
-                                "Publish time of the first ready message",
+                                "Timestamp property, or else publish time, of the first ready"
+                                        + " message",
                                 it ->
                                         it.counts.oldestMillis() < 0
                                                 ? Double.NaN

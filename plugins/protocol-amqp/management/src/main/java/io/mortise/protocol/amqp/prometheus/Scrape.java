@@ -75,7 +75,7 @@ final class Scrape {
             return out.toString();
         }
         node.identity(out, endpoint);
-        List<QueueState> queues = queues(inside.hosts().all(), null);
+        List<QueueState> queues = queues(inside.hosts().all(), null, perObject);
         List<ChannelState> channels = channels();
         List<ConnectionState> connections = connections();
         node.families(out, PREFIX, _ -> true);
@@ -154,7 +154,11 @@ final class Scrape {
                                         virtualHosts.isEmpty()
                                                 || virtualHosts.contains(VirtualHosts.name(it)))
                         .toList();
-        chosen(Families.OF_QUEUES, families, () -> queues(tenants, queue), QueueState::labels);
+        chosen(
+                Families.OF_QUEUES,
+                families,
+                () -> queues(tenants, queue, families.contains("queue_metrics")),
+                QueueState::labels);
         chosen(Families.OF_CHANNELS, families, this::channels, ChannelState::labels);
         chosen(Families.OF_CONNECTIONS, families, this::connections, ConnectionState::labels);
         cluster(families::contains, tenants);
@@ -219,15 +223,18 @@ final class Scrape {
 
     // Snapshots
 
-    private List<QueueState> queues(List<TenantId> tenants, @Nullable Pattern named) {
+    private List<QueueState> queues(
+            List<TenantId> tenants, @Nullable Pattern named, boolean withHeadTimestamp) {
         List<CompletableFuture<@Nullable QueueState>> asked = new ArrayList<>();
         for (TenantId tenant : tenants) {
             VirtualHost host = inside.hosts().of(tenant);
             for (DeclaredQueue queue : QueueRoutes.all(host)) {
                 if (named == null || named.matcher(queue.name()).find()) {
-                    asked.add(
-                            Totals.counts(queue, host)
-                                    .thenApply(counts -> state(host, queue, counts)));
+                    var pending =
+                            withHeadTimestamp
+                                    ? Totals.countsWithHeadTimestamp(queue, host)
+                                    : Totals.counts(queue, host);
+                    asked.add(pending.thenApply(counts -> state(host, queue, counts)));
                 }
             }
         }

@@ -10,6 +10,7 @@ import io.mortise.protocol.amqp.mapping.Delay;
 import io.mortise.protocol.amqp.mapping.InboundMapping;
 import io.mortise.protocol.amqp.mapping.RoutingKeys;
 import io.mortise.protocol.amqp.routing.Exchange;
+import io.mortise.protocol.amqp.routing.ExchangeCounts;
 import io.mortise.protocol.amqp.routing.ExchangeType;
 import io.mortise.protocol.amqp.routing.Route;
 import io.mortise.spi.broker.Address;
@@ -48,6 +49,7 @@ import java.util.function.Predicate;
  * @param refusing the full queues that the message was routed to and that do not receive it
  * @param toQuorum whether the message was routed to a quorum queue
  * @param origin the exchange and routing key, encoded as in the log
+ * @param exchangeCounts the counters of the exchange
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Targets(
@@ -60,7 +62,8 @@ public record Targets(
         List<String> mortal,
         List<DeclaredQueue> refusing,
         boolean toQuorum,
-        byte[] origin) {
+        byte[] origin,
+        ExchangeCounts exchangeCounts) {
 
     /**
      * Routes a message. One append serves all queues that read the exchange's address, and every
@@ -106,7 +109,8 @@ public record Targets(
                 List.copyOf(mortal),
                 List.of(),
                 toQuorum,
-                InboundMapping.origin(exchange.name(), key));
+                InboundMapping.origin(exchange.name(), key),
+                host.table().counts(exchange.name()));
     }
 
     /** Returns true if the message was routed to a queue, even a full one. */
@@ -145,7 +149,8 @@ public record Targets(
                 mortal,
                 full,
                 toQuorum,
-                origin);
+                origin,
+                exchangeCounts);
     }
 
     /**
@@ -180,7 +185,8 @@ public record Targets(
                 mortal.stream().filter(it -> !excluded.contains(it)).toList(),
                 refusing,
                 toQuorum,
-                origin);
+                origin,
+                exchangeCounts);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Set;
 final class Node {
     final Exchange exchange;
     final Bindings matching;
+    final ExchangeCounts counts = new ExchangeCounts();
 
     /** The alternate exchange for unroutable messages, or null. */
     @Nullable String alternate;

@@ -32,6 +32,7 @@ public final class RoutingTable {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final Map<String, Node> exchanges = new HashMap<>();
     private final Map<String, Set<Binding>> byQueue = new HashMap<>();
+    private final ExchangeCounts defaultCounts = new ExchangeCounts();
     private final Predicate<Exchange> knowsAllBindings;
     private Function<String, @Nullable String> alternates = _ -> null;
     private int bindingCount;
@@ -85,6 +86,20 @@ public final class RoutingTable {
         try {
             Node node = exchanges.get(name);
             return node == null ? null : node.exchange;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    /** Returns the counters of an exchange, or new ones if it does not exist. */
+    public ExchangeCounts counts(String exchange) {
+        if (exchange.equals(Exchange.DEFAULT)) {
+            return defaultCounts;
+        }
+        lock.readLock().lock();
+        try {
+            Node node = exchanges.get(exchange);
+            return node == null ? new ExchangeCounts() : node.counts;
         } finally {
             lock.readLock().unlock();
         }

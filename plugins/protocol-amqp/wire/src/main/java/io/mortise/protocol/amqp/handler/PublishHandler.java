@@ -282,6 +282,7 @@ final class PublishHandler {
                     .warnings()
                     .quorumPriority(properties.number(Property.PRIORITY, 0), method.exchange());
         }
+        targets.exchangeCounts().count(targets.queues().size());
         if (targets.routed()) {
             channel.flow().count(Step.ROUTED, targets.queues().size());
         } else if (method.mandatory()) {

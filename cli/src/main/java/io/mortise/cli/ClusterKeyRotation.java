@@ -3,6 +3,8 @@
 
 package io.mortise.cli;
 
+import io.mortise.manifest.client.PemComments;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +35,9 @@ final class ClusterKeyRotation {
     /** Replaces the file atomically, and keeps its owner and permissions. */
     static Stage advance(Path file) throws IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        List<String> keys = KEY.matcher(text).results().map(it -> it.group() + "\n").toList();
+        // A key that is commented out must not come back into use.
+        String active = PemComments.strip(text);
+        List<String> keys = KEY.matcher(active).results().map(it -> it.group() + "\n").toList();
         if (keys.size() == 1) {
             replace(file, "# " + ADDED + "\n" + keys.getFirst() + ClusterKeyFile.generate());
             return new Stage(ADDED, false);

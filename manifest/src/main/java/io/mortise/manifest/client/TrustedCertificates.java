@@ -28,7 +28,9 @@ final class TrustedCertificates {
         try {
             Collection<? extends Certificate> certificates =
                     CertificateFactory.getInstance("X.509")
-                            .generateCertificates(new ByteArrayInputStream(pem.getBytes(UTF_8)));
+                            .generateCertificates(
+                                    new ByteArrayInputStream(
+                                            PemComments.strip(pem).getBytes(UTF_8)));
             if (certificates.isEmpty()) {
                 throw new GeneralSecurityException("no certificate");
             }

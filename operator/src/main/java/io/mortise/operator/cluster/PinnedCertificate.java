@@ -4,6 +4,8 @@ package io.mortise.operator.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.manifest.client.PemComments;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -34,7 +36,9 @@ final class PinnedCertificate extends X509ExtendedTrustManager {
         try {
             Certificate first =
                     CertificateFactory.getInstance("X.509")
-                            .generateCertificate(new ByteArrayInputStream(pem.getBytes(UTF_8)));
+                            .generateCertificate(
+                                    new ByteArrayInputStream(
+                                            PemComments.strip(pem).getBytes(UTF_8)));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {new PinnedCertificate(first)}, null);
             return context;

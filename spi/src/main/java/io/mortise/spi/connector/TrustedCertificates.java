@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.security.PemText;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -78,7 +79,8 @@ public final class TrustedCertificates {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            var pem = new ByteArrayInputStream(settings.text(SETTING.name()).getBytes(UTF_8));
+            String text = PemText.withoutCommentedBlocks(settings.text(SETTING.name()));
+            var pem = new ByteArrayInputStream(text.getBytes(UTF_8));
             for (Certificate each :
                     CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
                 store.setCertificateEntry("authority-" + store.size(), each);

@@ -10,7 +10,11 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.listener.PemParser;
 import io.mortise.spi.admin.Administration.Caller;
+import io.mortise.spi.connector.Settings;
+import io.mortise.spi.connector.TrustedCertificates;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.smoke.LogLines;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -18,14 +22,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.X509TrustManager;
 
 /** The files of a TLS listener as tools write and replace them. */
 @Timeout(180)
@@ -96,6 +104,55 @@ class CertificateFilesTest {
         assertThatThrownBy(builder("a.crt", "locked.key")::check)
                 .hasMessageContaining("holds an encrypted key");
         assertThatThrownBy(builder("a.der", "a.key")::check).hasMessageContaining("must be PEM");
+    }
+
+    @Test
+    void theLastAuthorityCanBeCommentedOutEvenWhileTheKeyIsWrong() throws Exception {
+        certificates.issue("a", Certificates.EC, 1);
+        certificates.issue("client", Certificates.EC, 1);
+        Path clients = Files.copy(folder.resolve("ca.crt"), folder.resolve("clients.pem"));
+        String commented = text("ca.crt").replaceAll("(?m)^", "# ");
+        assertThat(PemParser.certificates(commented + text("a.crt"))).hasSize(1);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(
+                certificates.keys("client").getKeyManagers(),
+                certificates.trust().getTrustManagers(),
+                null);
+        try (EmbeddedBroker broker =
+                builder("a.crt", "a.key, clients: clients.pem, requireClientCertificate: true")
+                        .start()) {
+            assertThat(admits(broker, tls)).isTrue();
+            Files.writeString(folder.resolve("a.key"), text("ca.key"));
+            Files.writeString(clients, commented);
+            Await.until("the client is refused", () -> !admits(broker, tls));
+            Files.writeString(clients, text("ca.crt"));
+            Await.until("the client is admitted again", () -> admits(broker, tls));
+        }
+    }
+
+    @Test
+    void connectorsDoNotTrustAnAuthorityThatIsCommentedOut() throws Exception {
+        X509Certificate kept = certificates.issue("a", Certificates.EC, 1);
+        String commented = text("ca.crt").replaceAll("(?m)^", "# ");
+        var settings =
+                new Settings(
+                        Map.of(
+                                TrustedCertificates.SETTING.name(),
+                                commented + text("a.crt") + commented));
+        var trust = (X509TrustManager) TrustedCertificates.trustManagers(settings)[0];
+        assertThat(trust.getAcceptedIssuers()).containsExactly(kept);
+    }
+
+    /** With TLS 1.2, the client learns during the handshake that its certificate is refused. */
+    private static boolean admits(EmbeddedBroker broker, SSLContext tls) {
+        try (var socket =
+                (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", broker.port("mqtt"))) {
+            socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+            socket.startHandshake();
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
     }
 
     private EmbeddedBroker.Builder builder(String certificate, String key) {

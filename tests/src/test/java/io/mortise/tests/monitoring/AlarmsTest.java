@@ -452,4 +452,21 @@ final class AlarmsTest {
         assertThat(response.body()).contains("Send several smaller requests");
         assertThat(status("").output()).contains("topics    0\n");
     }
+
+    @Test
+    void keysThatCannotBeRefreshed(@TempDir Path folder) throws Exception {
+        String set = "{\"keys\":[{\"kty\":\"oct\",\"k\":\"" + "A".repeat(43) + "\"}]}";
+        Path keys = Files.writeString(folder.resolve("keys.json"), set);
+        broker =
+                EmbeddedBroker.builder(data)
+                        .plugins("storage-segment", "admin-http", "auth-jwt")
+                        .config(
+                                "plugins: {auth-jwt: {keys: '%s', refreshSeconds: 10}}"
+                                        .formatted(keys.toUri()))
+                        .start();
+        Files.delete(keys);
+        awaitAlarm("keys-stale", "plugin 'auth-jwt' cannot refresh its keys");
+        Files.writeString(keys, set);
+        awaitNoAlarm();
+    }
 }

@@ -34,6 +34,7 @@ final class PublicHealth {
             case "write-failed" -> summary("a write to a disk has failed");
             case "directory-offline" -> summary("a log directory is out of service");
             case "engine-missing" -> summary("a storage engine that topics need is not running");
+            case "keys-stale" -> summary("an authentication plugin needs attention");
             case "data-damaged" -> summary("stored data is damaged");
             case "old-transaction" -> summary("a transaction has been open for a long time");
             case "source-incomplete" ->

@@ -62,6 +62,7 @@ final class Alarms implements AutoCloseable {
         DATA_DAMAGED,
         MEMORY_PRESSURE,
         PLUGIN_FAILED,
+        KEYS_STALE,
         OLD_TRANSACTION,
         SOURCE_INCOMPLETE,
         CONNECTOR_UNASSIGNED,
@@ -145,6 +146,7 @@ final class Alarms implements AutoCloseable {
                     case DATA_DAMAGED -> damage();
                     case MEMORY_PRESSURE -> memoryPressure.stream();
                     case PLUGIN_FAILED -> failedPlugins();
+                    case KEYS_STALE -> staleKeys(plugins).stream().map(Alarm::message);
                     case OLD_TRANSACTION -> oldTransactions.stream();
                     case SOURCE_INCOMPLETE -> ofConnectors(ConnectorRuntime::sourceWarnings);
                     case CONNECTOR_UNASSIGNED -> unassignedConnectors();
@@ -184,6 +186,16 @@ final class Alarms implements AutoCloseable {
     private String missingEngine(String engine) {
         return "storage engine '%s' is not running, so %d partitions are unavailable. Install or start its plugin; 'mortise plugin list' shows its state"
                 .formatted(engine, logs.keptBy(engine).size());
+    }
+
+    /** Returns the alarms of authentication plugins, which broker nodes also run. */
+    static List<Alarm> staleKeys(PluginHost plugins) {
+        String message =
+                "plugin '%s' cannot refresh its keys, so it accepts withdrawn keys and refuses new"
+                        + " ones. The log shows the cause";
+        return plugins.withStaleKeys().stream()
+                .map(id -> new Alarm(Kind.KEYS_STALE.label(), message.formatted(id)))
+                .toList();
     }
 
     private Stream<String> damage() {

@@ -10,6 +10,7 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.AuthenticatorContext;
 import io.mortise.spi.security.AuthenticatorProvider;
+import io.mortise.spi.security.RefreshedKeys;
 import io.mortise.spi.security.UserStore;
 
 import java.util.List;
@@ -45,9 +46,17 @@ final class AuthenticatorActivator implements PluginActivator<AuthenticatorProvi
         Authenticator authenticator =
                 provider.open(new HostedAuthenticatorContext(scope, environment, users, anonymous));
         Registration link = security.register(scope.descriptor().id(), authenticator);
-        return drainNanos -> {
-            link.close();
-            authenticator.close();
+        return new ActivePlugin() {
+            @Override
+            public boolean hasStaleKeys() {
+                return authenticator instanceof RefreshedKeys keys && keys.hasStaleKeys();
+            }
+
+            @Override
+            public void stop(long drainNanos) {
+                link.close();
+                authenticator.close();
+            }
         };
     }
 

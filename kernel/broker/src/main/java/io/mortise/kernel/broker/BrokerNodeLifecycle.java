@@ -165,6 +165,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
                     (executor, login) -> uplink.sync(() -> executor.execute(login)));
             this.readiness = new Readiness(plugins);
             readiness.sessionsReplayed();
+            readiness.alarms(() -> Alarms.staleKeys(plugins));
 
             var topics =
                     closings.add(

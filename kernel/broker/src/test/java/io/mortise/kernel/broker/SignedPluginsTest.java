@@ -234,6 +234,15 @@ class SignedPluginsTest {
         assertThat(broker.install(bundle, sign(key, bundle)).signer()).isEqualTo("command");
     }
 
+    @Test
+    void aKeyThatIsCommentedOutIsNotTrusted() throws Exception {
+        Path file = data.resolve("keys/acme.pem");
+        Files.writeString(file, Files.readString(file).replaceAll("(?m)^", "# "));
+        byte[] signature = sign(acme, bundle);
+        assertThatThrownBy(() -> broker.install(bundle, signature))
+                .hasMessageContaining("matches none of the keys in conf/keys (zeta)");
+    }
+
     private PluginStatus upgrade(byte[] next, byte @org.jspecify.annotations.Nullable [] signature)
             throws IOException {
         return broker.host.upgrade(broker.host.receive(new ByteArrayInputStream(next), signature));

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.listener;
 
+import io.mortise.spi.security.PemText;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
@@ -139,7 +141,8 @@ public final class PemParser {
     }
 
     /** Returns the blocks whose label ends with {@code kind}. Throws if there is none. */
-    private static List<Block> blocks(String pem, String kind) {
+    private static List<Block> blocks(String text, String kind) {
+        String pem = PemText.withoutCommentedBlocks(text);
         List<Block> blocks = new ArrayList<>();
         Matcher begin = BEGIN.matcher(pem);
         while (begin.find()) {
@@ -154,7 +157,10 @@ public final class PemParser {
         }
         if (blocks.isEmpty()) {
             throw new IllegalArgumentException(
-                    "has no line '-----BEGIN " + kind + "-----'; it must be PEM text");
+                    "has no line '-----BEGIN "
+                            + kind
+                            + "-----'; it must be PEM text"
+                            + (pem.equals(text) ? "" : " that is not commented out"));
         }
         return blocks;
     }

@@ -5,6 +5,7 @@ package io.mortise.kernel.listener;
 import io.mortise.kernel.listener.ListenerSettings.Pem;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.security.PemText;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -35,7 +36,7 @@ final class ServerCertificate {
 
     private Look judged;
 
-    private record Loaded(SslContext context, Instant expires) {}
+    private record Loaded(SslContext context, Instant expires, Pem files) {}
 
     /** The result of one poll: the files' contents, or the reason why they cannot be read. */
     private record Look(@Nullable Pem files, String fault) {}
@@ -49,7 +50,7 @@ final class ServerCertificate {
         this.listener = listener;
         this.tls = tls;
         Pem files = tls.files().get();
-        this.loaded = load(files);
+        this.loaded = load(files, false);
         this.seen = new Look(files, "");
         this.judged = seen;
     }
@@ -85,21 +86,47 @@ final class ServerCertificate {
 
     private void reload(Pem files) {
         try {
-            loaded = load(files);
+            loaded = load(files, true);
             LOG.info(
                     "Listener '{}' has reloaded its certificate, which expires at {}",
                     listener,
                     expires());
         } catch (RefusedException unusable) {
+            reloadClients(files.clients());
             keep(unusable.refusal().message());
         }
+    }
+
+    /** Applies a change of the client authorities while the new certificate or key is unusable. */
+    private void reloadClients(@Nullable String clients) {
+        Pem old = loaded.files();
+        if (clients == null || clients.equals(old.clients())) {
+            return;
+        }
+        try {
+            loaded = load(new Pem(old.certificate(), old.key(), clients), true);
+        } catch (RefusedException unusable) {
+            LOG.warn("The old client authorities stay trusted; {}", unusable.refusal().message());
+        }
+    }
+
+    /** Refusing a reload without authorities would keep those that were withdrawn. */
+    private X509Certificate[] authorities(String clients, boolean reloading) {
+        if (reloading && PemText.isWithdrawn(clients)) {
+            LOG.warn(
+                    "Listener '{}' refuses all client certificates, because the file of tls.clients"
+                            + " has no authority",
+                    listener);
+            return new X509Certificate[0];
+        }
+        return read("clients", () -> PemParser.certificates(clients));
     }
 
     private void keep(String why) {
         LOG.warn("The old certificate stays in use, and expires at {}; {}", expires(), why);
     }
 
-    private Loaded load(Pem files) {
+    private Loaded load(Pem files, boolean reloading) {
         X509Certificate[] chain =
                 read("certificate", () -> PemParser.certificates(files.certificate()));
         SslContextBuilder context =
@@ -107,15 +134,14 @@ final class ServerCertificate {
                         read("key", () -> PemParser.key(files.key(), chain[0])), chain);
         String clients = files.clients();
         if (clients != null) {
-            X509Certificate[] authorities = read("clients", () -> PemParser.certificates(clients));
-            context.trustManager(authorities)
+            context.trustManager(authorities(clients, reloading))
                     .clientAuth(
                             tls.requireClientCertificate()
                                     ? ClientAuth.REQUIRE
                                     : ClientAuth.OPTIONAL);
         }
         try {
-            return new Loaded(context.build(), chain[0].getNotAfter().toInstant());
+            return new Loaded(context.build(), chain[0].getNotAfter().toInstant(), files);
         } catch (SSLException broken) {
             Throwable why = broken.getCause() == null ? broken : broken.getCause();
             throw refused(why.getMessage());

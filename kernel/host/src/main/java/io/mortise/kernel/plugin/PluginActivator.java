@@ -49,6 +49,11 @@ public interface PluginActivator<P> {
             return true;
         }
 
+        /** Returns true if the provider cannot refresh its keys. Thread-safe. */
+        default boolean hasStaleKeys() {
+            return false;
+        }
+
         /** Drains the provider for up to {@code drainNanos}, then closes it. Called once. */
         void stop(long drainNanos) throws Exception;
     }

@@ -321,6 +321,14 @@ public final class PluginHost implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the ids of active plugins that cannot refresh their keys. */
+    public List<String> withStaleKeys() {
+        return slots.values().stream()
+                .filter(PluginSlot::hasStaleKeys)
+                .map(slot -> slot.descriptor().id())
+                .toList();
+    }
+
     /** Returns the ids of the optional shipped plugins that are not installed. */
     public List<String> offered() {
         return store.offered().ids().stream().filter(id -> !slots.containsKey(id)).toList();

@@ -85,6 +85,10 @@ final class PluginRun {
         return true;
     }
 
+    boolean hasStaleKeys() {
+        return active.stream().anyMatch(ActivePlugin::hasStaleKeys);
+    }
+
     PluginUnit unit() {
         return unit;
     }

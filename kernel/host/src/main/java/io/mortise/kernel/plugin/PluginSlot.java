@@ -58,6 +58,11 @@ final class PluginSlot {
         return running == null || running.ready();
     }
 
+    boolean hasStaleKeys() {
+        PluginRun running = run;
+        return running != null && running.hasStaleKeys();
+    }
+
     /** Starts the plugin. On failure, marks it FAILED and throws the reason. */
     void start() {
         locked(

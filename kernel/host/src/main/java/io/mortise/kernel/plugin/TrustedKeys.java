@@ -6,6 +6,7 @@ import io.mortise.kernel.runtime.PlainFailure;
 import io.mortise.spi.runtime.FileLayer;
 import io.mortise.spi.runtime.FileLayer.OpenMode;
 import io.mortise.spi.runtime.StorageFile;
+import io.mortise.spi.security.PemText;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +71,8 @@ public record TrustedKeys(FileLayer files, String directory, String title) {
         }
     }
 
-    private static PublicKey key(String pem) throws GeneralSecurityException {
+    private static PublicKey key(String text) throws GeneralSecurityException {
+        String pem = PemText.withoutCommentedBlocks(text);
         int begin = pem.indexOf(BEGIN);
         int end = pem.indexOf(END);
         if (begin < 0 || end < begin) {

@@ -5,11 +5,13 @@ package io.mortise.auth.jwt;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.JSONObjectUtils;
+
+import io.mortise.spi.security.PemText;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,6 +39,7 @@ final class KeyReader {
     private static final Logger LOG = LoggerFactory.getLogger(KeyReader.class);
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN (PUBLIC KEY|CERTIFICATE)-----([^-]+)-----END \\1-----");
+    private static final String INVALID = "the content is not a valid JWKS or PEM key: ";
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "Ed25519");
 
     /** The X.509 prefix that precedes the 32 bytes of an Ed25519 key (RFC 8410, 4). */
@@ -44,40 +48,63 @@ final class KeyReader {
     private KeyReader() {}
 
     /**
-     * Returns all keys in {@code text} that can verify tokens. Throws if there are none.
+     * The content of a key set.
      *
-     * @param secrets true if symmetric keys are accepted; a key that is served publicly is not
-     *     secret
+     * @param keys the keys that can verify tokens, possibly none
+     * @param faults why other keys could not be parsed
      */
-    static List<TokenKey> read(String text, boolean secrets) throws IOException {
-        try {
-            List<TokenKey> keys =
-                    text.contains("-----BEGIN ")
-                            ? pem(text)
-                            : jwks(JWKSet.parse(text).getKeys(), secrets);
+    record KeySet(List<TokenKey> keys, List<String> faults) {
+        void requireKey() throws IOException {
             if (keys.isEmpty()) {
-                throw new IOException("the key set has no key that can verify tokens");
+                throw new IOException(
+                        faults.isEmpty()
+                                ? "the key set has no key that can verify tokens"
+                                : INVALID + faults.getFirst());
             }
-            return List.copyOf(keys);
-        } catch (ParseException
-                | GeneralSecurityException
-                | JOSEException
-                | IllegalArgumentException malformed) {
-            throw new IOException(
-                    "the content is not a valid JWKS or PEM key: " + malformed.getMessage(),
-                    malformed);
         }
     }
 
-    private static List<TokenKey> jwks(List<JWK> all, boolean secrets) {
+    /**
+     * Parses a key set. Keys that cannot be parsed are skipped (RFC 7517, 5), because refusing the
+     * set would keep withdrawn keys in use.
+     *
+     * @param local true for a file, which may be empty and may hold symmetric keys; a key that is
+     *     served publicly is not secret
+     * @throws IOException if the text is not a key set
+     */
+    static KeySet read(String text, boolean local) throws IOException {
+        if (PemText.isWithdrawn(text) && (local || !text.isBlank())) {
+            return new KeySet(List.of(), List.of());
+        }
+        try {
+            return text.contains("-----BEGIN ")
+                    ? pem(PemText.withoutCommentedBlocks(text))
+                    : jwks(text, local);
+        } catch (ParseException | IllegalArgumentException malformed) {
+            throw new IOException(INVALID + malformed.getMessage(), malformed);
+        }
+    }
+
+    private static KeySet jwks(String text, boolean secrets) throws ParseException {
+        Map<String, Object> set = JSONObjectUtils.parse(text);
+        if (set == null || !(set.get("keys") instanceof List<?> members)) {
+            throw new ParseException("it has no list 'keys'", 0);
+        }
         List<TokenKey> keys = new ArrayList<>();
-        for (JWK jwk : all) {
-            TokenKey key = secrets || !(jwk instanceof OctetSequenceKey) ? key(jwk) : null;
-            if (key != null) {
-                keys.add(key);
+        List<String> faults = new ArrayList<>();
+        for (Object member : members) {
+            try {
+                @SuppressWarnings("unchecked") // the names in a JSON object are strings
+                JWK jwk = JWK.parse((Map<String, Object>) member);
+                TokenKey key = secrets || !(jwk instanceof OctetSequenceKey) ? key(jwk) : null;
+                if (key != null) {
+                    keys.add(key);
+                }
+            } catch (ParseException | RuntimeException malformed) {
+                faults.add(String.valueOf(malformed.getMessage()));
             }
         }
-        return keys;
+        return new KeySet(keys, faults);
     }
 
     /**
@@ -122,20 +149,36 @@ final class KeyReader {
         return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
     }
 
-    private static List<TokenKey> pem(String text) throws GeneralSecurityException, JOSEException {
+    private static KeySet pem(String text) throws ParseException {
+        if (!text.contains("-----END ")) {
+            throw new ParseException("it has no END line", 0);
+        }
         List<TokenKey> keys = new ArrayList<>();
+        List<String> faults = new ArrayList<>();
         Matcher found = PEM.matcher(text);
         while (found.find()) {
-            byte[] bytes = Base64.getMimeDecoder().decode(found.group(2));
-            PublicKey key =
-                    found.group(1).equals("CERTIFICATE")
-                            ? CertificateFactory.getInstance("X.509")
-                                    .generateCertificate(new ByteArrayInputStream(bytes))
-                                    .getPublicKey()
-                            : publicKey(new X509EncodedKeySpec(bytes));
-            keys.add(new TokenKey(null, null, TokenKey.verifier(key)));
+            try {
+                keys.add(
+                        new TokenKey(
+                                null,
+                                null,
+                                TokenKey.verifier(pemKey(found.group(1), found.group(2)))));
+            } catch (GeneralSecurityException
+                    | JOSEException
+                    | IllegalArgumentException malformed) {
+                faults.add(String.valueOf(malformed.getMessage()));
+            }
         }
-        return keys;
+        return new KeySet(keys, faults);
+    }
+
+    private static PublicKey pemKey(String label, String base64) throws GeneralSecurityException {
+        byte[] bytes = Base64.getMimeDecoder().decode(base64);
+        return label.equals("CERTIFICATE")
+                ? CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(bytes))
+                        .getPublicKey()
+                : publicKey(new X509EncodedKeySpec(bytes));
     }
 
     /**

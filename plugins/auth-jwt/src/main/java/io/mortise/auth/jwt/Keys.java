@@ -8,4 +8,9 @@ import com.nimbusds.jwt.SignedJWT;
 interface Keys {
     /** Returns true if one of the keys verifies the token's signature. */
     boolean verify(SignedJWT token);
+
+    /** Returns true if the last attempt to load the keys failed. Does not block. */
+    default boolean isStale() {
+        return false;
+    }
 }

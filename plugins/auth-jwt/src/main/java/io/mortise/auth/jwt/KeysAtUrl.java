@@ -40,7 +40,8 @@ final class KeysAtUrl implements Keys {
             new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES);
     private volatile Reading last = new Reading(0, List.of());
     private long lastTryNanos;
-    private boolean away;
+    private volatile boolean away;
+    private List<String> loggedFaults = List.of();
 
     private record Reading(int number, List<TokenKey> keys) {}
 
@@ -59,7 +60,7 @@ final class KeysAtUrl implements Keys {
     void open(Scheduler scheduler, long refreshNanos) {
         if (local) {
             try {
-                read();
+                read().requireKey();
             } catch (IOException e) {
                 throw new RefusedException(
                         Reason.INVALID_CONFIG,
@@ -69,6 +70,11 @@ final class KeysAtUrl implements Keys {
             scheduler.execute(this::refresh);
         }
         scheduler.repeat(this::refresh, refreshNanos);
+    }
+
+    @Override
+    public boolean isStale() {
+        return away;
     }
 
     @Override
@@ -109,9 +115,21 @@ final class KeysAtUrl implements Keys {
         }
     }
 
-    private synchronized void read() throws IOException {
+    private synchronized KeyReader.KeySet read() throws IOException {
         lastTryNanos = clock.nanoTime();
-        List<TokenKey> keys = KeyReader.read(retriever.retrieveResource(url).getContent(), local);
-        last = new Reading(last.number() + 1, keys);
+        KeyReader.KeySet set = KeyReader.read(retriever.retrieveResource(url).getContent(), local);
+        if (!set.faults().isEmpty() && !set.faults().equals(loggedFaults)) {
+            LOG.warn(
+                    "Skipping {} keys of {} that cannot be parsed; the first: {}",
+                    set.faults().size(),
+                    url,
+                    set.faults().getFirst());
+        }
+        loggedFaults = set.faults();
+        if (set.keys().isEmpty() && (last.number() == 0 || !last.keys().isEmpty())) {
+            LOG.warn("{} has no token verification keys, so all tokens are refused", url);
+        }
+        last = new Reading(last.number() + 1, set.keys());
+        return set;
     }
 }

@@ -10,6 +10,7 @@ import io.mortise.spi.Refusal;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.BearerAuthenticator;
 import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.RefreshedKeys;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ import java.text.ParseException;
  * Authenticates passwords that are signed JSON Web Tokens, and leaves all other credentials to the
  * next authenticator.
  */
-final class TokenAuthenticator implements BearerAuthenticator {
+final class TokenAuthenticator implements BearerAuthenticator, RefreshedKeys {
     private final Keys keys;
     private final TokenRules rules;
     private final TokenIdentity identity;
@@ -83,6 +84,11 @@ final class TokenAuthenticator implements BearerAuthenticator {
 
     private static Verdict deny(String why) {
         return Verdict.deny(new Refusal(Reason.BAD_CREDENTIALS, why));
+    }
+
+    @Override
+    public boolean hasStaleKeys() {
+        return keys.isStale();
     }
 
     @Override

@@ -8,6 +8,7 @@ import com.nimbusds.jose.util.Base64URL;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mortise.spi.security.Authenticator;
+import io.mortise.spi.security.RefreshedKeys;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -117,5 +119,50 @@ class KeysAtUrlTest {
         assertThat(takes(plugin, issuer)).isTrue();
         String token = Issuer.hmac(secret, "{\"alg\":\"HS256\"}", world.claims("", 60));
         assertThat(World.judge(plugin, null, token).principal()).isNull();
+    }
+
+    @Test
+    void aWithdrawnKeyIsRefusedWhateverRemains() throws Exception {
+        Issuer old = Issuer.of("old", "ES256");
+        Issuer fresh = Issuer.of("fresh", "ES256");
+        String commented = old.pem().replaceAll("(?m)^", "# ") + "\n";
+        String unusable = "{\"kty\":\"EC\",\"crv\":\"BP-256\",\"x\":\"AA\",\"y\":\"AA\"},null,7";
+        String damaged = "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n";
+        Authenticator plugin = open();
+        for (String next :
+                List.of(
+                        "{\"keys\":[]}",
+                        "{\"keys\":[" + unusable + "]}",
+                        "{\"keys\":[" + unusable + "," + fresh.jwk() + "]}",
+                        commented,
+                        commented + fresh.pem(),
+                        damaged + fresh.pem())) {
+            refreshWith(old.pem());
+            assertThat(takes(plugin, old)).isTrue();
+            refreshWith(next);
+            assertThat(takes(plugin, old)).as(next).isFalse();
+            assertThat(takes(plugin, fresh))
+                    .as(next)
+                    .isEqualTo(next.contains(fresh.jwk()) || next.contains(fresh.pem()));
+            assertThat(((RefreshedKeys) plugin).hasStaleKeys()).isFalse();
+        }
+    }
+
+    @Test
+    void keysAreStaleWhileTheAnswerIsNoKeySet() throws Exception {
+        Issuer issuer = Issuer.of("a", "ES256");
+        Authenticator plugin = open();
+        for (String answer : List.of("", "null", "{}", issuer.pem().substring(0, 50))) {
+            refreshWith(issuer.pem());
+            assertThat(((RefreshedKeys) plugin).hasStaleKeys()).isFalse();
+            refreshWith(answer);
+            assertThat(((RefreshedKeys) plugin).hasStaleKeys()).as(answer).isTrue();
+            assertThat(takes(plugin, issuer)).isTrue();
+        }
+    }
+
+    private void refreshWith(String text) {
+        served = text;
+        world.scheduler.advanceNanos(TimeUnit.SECONDS.toNanos(300));
     }
 }

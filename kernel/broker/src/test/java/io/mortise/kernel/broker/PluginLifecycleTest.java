@@ -22,9 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -295,6 +297,31 @@ class PluginLifecycleTest {
 
         broker = new HostHarness(data);
 
+        try (Client client = broker.connect("echo")) {
+            assertThat(client.ask('a')).isEqualTo("1.0.0:a");
+        }
+    }
+
+    @Test
+    void anUpgradeAtRestartIsRefusedIfItCouldNotBeLoaded() throws Exception {
+        broker.install(EchoBundles.echo("echo", "1.0.0").upgrade("restart"));
+        byte[] whole = EchoBundles.echo("echo", "2.0.0").bytes();
+        byte[] renamed = whole.clone();
+        renamed[new String(whole, StandardCharsets.ISO_8859_1).lastIndexOf("EchoProvider")] ^= 1;
+        for (byte[] damaged : List.of(Arrays.copyOf(whole, whole.length - 30), renamed)) {
+            assertThatThrownBy(() -> broker.upgrade(damaged))
+                    .hasMessageContaining("is not a readable jar");
+        }
+        assertThatThrownBy(
+                        () ->
+                                broker.upgrade(
+                                        EchoBundles.echo("echo", "2.0.0")
+                                                .header("Require-Capability", "absent")))
+                .hasMessageContaining("cannot be resolved");
+        assertThat(data.resolve("plugins")).isDirectoryNotContaining("glob:**/echo-2*");
+
+        broker.close();
+        broker = new HostHarness(data);
         try (Client client = broker.connect("echo")) {
             assertThat(client.ask('a')).isEqualTo("1.0.0:a");
         }

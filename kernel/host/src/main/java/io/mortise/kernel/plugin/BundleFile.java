@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,13 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 
 /**
  * A plugin's jar file.
@@ -170,6 +177,31 @@ public record BundleFile(FileLayer files, Path root, String name) {
             throw new RefusedException(
                     Reason.INVALID_REQUEST,
                     shortName() + " is not a readable jar: " + PlainFailure.text(unreadable));
+        }
+    }
+
+    /**
+     * Checks that the central directory leads to every entry of the jar. The OSGi framework reads a
+     * jar through that directory, while the other checks read it as a stream.
+     */
+    void checkDirectory() throws IOException {
+        try (var indexed = new ZipFile(root.resolve(name).toString());
+                var streamed = new ZipInputStream(stream())) {
+            for (ZipEntry entry = streamed.getNextEntry();
+                    entry != null;
+                    entry = streamed.getNextEntry()) {
+                ZipEntry listed = indexed.getEntry(entry.getName());
+                if (listed == null || checksum(indexed, listed) != listed.getCrc()) {
+                    throw new ZipException("its directory is damaged at " + entry.getName());
+                }
+            }
+        }
+    }
+
+    private static long checksum(ZipFile jar, ZipEntry entry) throws IOException {
+        try (var in = new CheckedInputStream(jar.getInputStream(entry), new CRC32())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return in.getChecksum().getValue();
         }
     }
 

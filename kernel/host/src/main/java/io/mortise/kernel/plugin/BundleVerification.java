@@ -71,6 +71,7 @@ final class BundleVerification {
         faults.addAll(inspection.faults(contents));
         addOpenings(contents, faults);
         BundleScan scan = scan(file, ProviderCheck.names(contents));
+        checkDirectory(file);
         addScanned(contents, scan, faults);
         var outside = new ProviderCheck.Offered(exports, loader);
         new ProviderCheck(file, contents, scan.wanted(), outside).addFaults(faults);
@@ -99,11 +100,23 @@ final class BundleVerification {
             int newest = Runtime.version().feature() + FIRST_CLASS_FILE;
             return BundleScan.of(file, classes, newest);
         } catch (IOException | IllegalArgumentException unreadable) {
-            throw new RefusedException(
-                    Reason.INVALID_REQUEST,
-                    "%s is not a readable jar: %s; build or fetch it again"
-                            .formatted(file.shortName(), PlainFailure.text(unreadable)));
+            throw unreadable(file, unreadable);
         }
+    }
+
+    private static void checkDirectory(BundleFile file) {
+        try {
+            file.checkDirectory();
+        } catch (IOException | IllegalArgumentException damaged) {
+            throw unreadable(file, damaged);
+        }
+    }
+
+    private static RefusedException unreadable(BundleFile file, Exception cause) {
+        return new RefusedException(
+                Reason.INVALID_REQUEST,
+                "%s is not a readable jar: %s; build or fetch it again"
+                        .formatted(file.shortName(), PlainFailure.text(cause)));
     }
 
     private void addOpenings(BundleContents contents, List<String> faults) {

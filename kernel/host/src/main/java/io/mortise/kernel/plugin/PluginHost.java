@@ -425,8 +425,15 @@ public final class PluginHost implements AutoCloseable {
                 isEngineInCluster(slot)
                         || next.upgrade() == Upgrade.RESTART
                         || slot.descriptor().upgrade() == Upgrade.RESTART;
-        if (!later) {
-            slot.upgrade(store.load(kept));
+        try {
+            if (later) {
+                requireLoadable(kept);
+            } else {
+                slot.upgrade(store.load(kept));
+            }
+        } catch (RefusedException refused) {
+            store.deleteUnusedBundles();
+            throw refused;
         }
         try {
             store.adopt(kept);
@@ -439,6 +446,18 @@ public final class PluginHost implements AutoCloseable {
             slot.note("version " + next.version() + " takes effect at restart");
         }
         return slot.status();
+    }
+
+    /**
+     * Resolves a bundle without running it, since the next start has no version to fall back on.
+     */
+    private void requireLoadable(StoredBundle kept) throws IOException {
+        BundleUnit trial = store.load(kept);
+        try {
+            trial.open();
+        } finally {
+            trial.uninstall();
+        }
     }
 
     /** Builds the refusal for a change that was not committed, and that a restart may undo. */

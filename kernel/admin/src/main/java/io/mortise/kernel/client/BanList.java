@@ -11,6 +11,7 @@ import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -191,7 +192,7 @@ public final class BanList implements AutoCloseable {
 
     Registration onBan(Runnable listener) {
         listeners.add(listener);
-        return () -> listeners.remove(listener);
+        return PluginResources.of(listener).own(() -> listeners.remove(listener));
     }
 
     /** Applies committed records. Called on the metadata thread. */

@@ -97,12 +97,13 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
 
     @Override
     public @Nullable Registration tryReserve(long bytes) {
-        return transit.tryReserve(bytes);
+        Registration reserved = transit.tryReserve(bytes);
+        return reserved == null ? null : PluginResources.ofCaller().own(reserved);
     }
 
     @Override
     public Registration charge(long bytes) {
-        return transit.charge(bytes);
+        return PluginResources.ofCaller().own(transit.charge(bytes));
     }
 
     @Override
@@ -114,7 +115,7 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
     public Registration chargeResponse(long bytes) {
         responseBytes.addAndGet(bytes);
         var unsent = new AtomicLong(bytes);
-        return () -> responseBytes.addAndGet(-unsent.getAndSet(0));
+        return PluginResources.ofCaller().own(() -> responseBytes.addAndGet(-unsent.getAndSet(0)));
     }
 
     /**

@@ -43,15 +43,20 @@ final class TransitPool {
         this.clock = clock;
     }
 
-    synchronized Reservation reserve(long bytes, Executor loop, Holder holder) {
+    Reservation reserve(long bytes, Executor loop, Holder holder) {
         var claim = new Claim(bytes, loop, holder);
-        if (waiting.isEmpty() && fits(bytes)) {
+        add(claim);
+        claim.tracking = PluginResources.of(holder).track(Runnable::run, claim);
+        return claim;
+    }
+
+    private synchronized void add(Claim claim) {
+        if (waiting.isEmpty() && fits(claim.bytes)) {
             hold(claim);
             claim.granted = true;
         } else {
             waiting.add(claim);
         }
-        return claim;
     }
 
     synchronized @Nullable Registration tryReserve(long bytes) {
@@ -128,6 +133,7 @@ final class TransitPool {
         private final Holder holder;
         private volatile boolean granted;
         private volatile boolean closed;
+        private volatile Registration tracking = PluginResources.UNTRACKED;
 
         /** Written only by the holder. */
         private volatile long receivedBytes;
@@ -155,6 +161,7 @@ final class TransitPool {
 
         @Override
         public void close() {
+            tracking.close();
             boolean wasHeld;
             synchronized (TransitPool.this) {
                 closed = true;

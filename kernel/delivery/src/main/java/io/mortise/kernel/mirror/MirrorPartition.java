@@ -12,6 +12,7 @@ import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.partition.callback.AdvanceListeners;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.postings.Postings;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -320,7 +321,7 @@ final class MirrorPartition implements Partition, Postings.Remote {
     @Override
     public Registration onAdvance(
             Visibility visibility, Executor executor, AdvanceListener listener) {
-        return listeners.add(visibility, executor, listener);
+        return PluginResources.of(listener).own(listeners.add(visibility, executor, listener));
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.mortise.kernel.plugin;
 
 import io.mortise.kernel.plugin.PluginActivator.ActivePlugin;
 import io.mortise.kernel.runtime.DisposableThreads;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.plugin.PluginConfig;
@@ -28,6 +29,7 @@ final class PluginRun {
     private final PluginUnit unit;
     private final List<ActivePlugin> active = new CopyOnWriteArrayList<>();
     private final long callNanos;
+    private final PluginResources resources;
     private @Nullable PluginScope scope;
 
     /** Set if the start failed or timed out. A provider that starts later is stopped at once. */
@@ -37,6 +39,8 @@ final class PluginRun {
         this.unit = unit;
         this.scope = scope;
         this.callNanos = callNanos;
+        this.resources =
+                unit.unloads() ? PluginResources.open(scope.loader()) : PluginResources.NONE;
     }
 
     /**
@@ -117,6 +121,8 @@ final class PluginRun {
         } catch (Exception bug) {
             throw new IllegalStateException(bug);
         }
+        // First, because the handles may be confined to the scheduler that the scope closes.
+        resources.release(THREADS_END_NANOS);
         ending.close();
         scope = null;
         active.clear();

@@ -22,6 +22,7 @@ import io.mortise.kernel.partition.settings.Generation;
 import io.mortise.kernel.partition.settings.PartitionInfo;
 import io.mortise.kernel.record.TransactionMarker;
 import io.mortise.kernel.record.UnwatchedReads;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
@@ -449,7 +450,7 @@ final class PartitionLog implements TransactionalPartition, ReclaimablePartition
     @Override
     public Registration onAdvance(
             Visibility visibility, Executor executor, AdvanceListener listener) {
-        return listeners.add(visibility, executor, listener);
+        return PluginResources.of(listener).own(listeners.add(visibility, executor, listener));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.MetadataImage.DefinitionKey;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionPut;
 import io.mortise.kernel.metadata.MetadataRecord.DefinitionRemoved;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Definitions;
 
@@ -46,16 +47,19 @@ public final class PluginDefinitions implements Definitions {
 
     @Override
     public Registration onChange(Listener listener) {
-        return metadata.onChange(
-                (_, _, records) -> {
-                    for (MetadataRecord record : records) {
-                        if (record instanceof DefinitionPut put && put.plugin().equals(plugin)) {
-                            listener.changed(put.name(), put.text());
-                        } else if (record instanceof DefinitionRemoved removed
-                                && removed.plugin().equals(plugin)) {
-                            listener.changed(removed.name(), null);
-                        }
-                    }
-                });
+        return PluginResources.of(listener)
+                .own(
+                        metadata.onChange(
+                                (_, _, records) -> {
+                                    for (MetadataRecord record : records) {
+                                        if (record instanceof DefinitionPut put
+                                                && put.plugin().equals(plugin)) {
+                                            listener.changed(put.name(), put.text());
+                                        } else if (record instanceof DefinitionRemoved removed
+                                                && removed.plugin().equals(plugin)) {
+                                            listener.changed(removed.name(), null);
+                                        }
+                                    }
+                                }));
     }
 }

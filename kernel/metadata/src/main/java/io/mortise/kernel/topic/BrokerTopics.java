@@ -15,6 +15,7 @@ import io.mortise.kernel.metadata.MetadataRecord.TopicDeleted;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
 import io.mortise.kernel.routing.TopicNames;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -343,7 +344,7 @@ public final class BrokerTopics implements Topics, AutoCloseable {
 
     @Override
     public Registration onChange(Executor executor, TopicListener listener) {
-        return listeners.add(executor, listener, byId.values());
+        return PluginResources.of(listener).own(listeners.add(executor, listener, byId.values()));
     }
 
     /** Runs a command, then waits until the topic's partitions led by this node are open. */

@@ -5,7 +5,7 @@
  * partitions that this node leads.
  *
  * <p>Imports {@code metadata}, {@code partition}, {@code partition.settings}, {@code routing},
- * {@code tier}.
+ * {@code runtime} and {@code tier}.
  *
  * <ul>
  *   <li>An automatically created topic is created once, and within the limit ({@code

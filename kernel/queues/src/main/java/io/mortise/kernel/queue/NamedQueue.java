@@ -266,6 +266,7 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
                                 attached.end(refusal);
                             }
                         });
+        end.closeWithPlugin();
         return end;
     }
 

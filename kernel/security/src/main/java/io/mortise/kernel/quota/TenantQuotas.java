@@ -5,6 +5,7 @@ package io.mortise.kernel.quota;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.kernel.security.QuotaKey;
 import io.mortise.kernel.security.Tenants;
 import io.mortise.spi.Reason;
@@ -95,7 +96,7 @@ public final class TenantQuotas implements Quotas, Registration {
             refusedConnections.add(1);
             throw refusal.asException();
         }
-        return new Handle(tenant, true);
+        return new Handle(tenant, true).closeWithPlugin();
     }
 
     @Override
@@ -126,10 +127,16 @@ public final class TenantQuotas implements Quotas, Registration {
         private final TenantQuota tenant;
         private final boolean counted;
         private final AtomicBoolean closed = new AtomicBoolean();
+        private volatile Registration tracking = PluginResources.UNTRACKED;
 
         Handle(TenantQuota tenant, boolean counted) {
             this.tenant = tenant;
             this.counted = counted;
+        }
+
+        Handle closeWithPlugin() {
+            tracking = PluginResources.ofCaller().track(Runnable::run, this);
+            return this;
         }
 
         @Override
@@ -176,6 +183,7 @@ public final class TenantQuotas implements Quotas, Registration {
         @Override
         public void close() {
             if (closed.compareAndSet(false, true)) {
+                tracking.close();
                 if (counted) {
                     tenant.disconnect();
                 }

@@ -12,6 +12,7 @@ import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
 import io.mortise.kernel.metadata.MetadataRecord.UserPut;
 import io.mortise.kernel.metadata.MetadataRecord.UserRemoved;
 import io.mortise.kernel.runtime.BackgroundThreads;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.plugin.Metrics;
@@ -208,7 +209,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     @Override
     public Registration onRevoked(RevocationListener listener) {
         listeners.add(listener);
-        return () -> listeners.remove(listener);
+        return PluginResources.of(listener).own(() -> listeners.remove(listener));
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.MetadataImage.UserKey;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.UserPut;
 import io.mortise.kernel.metadata.MetadataRecord.UserRemoved;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
@@ -204,7 +205,7 @@ public final class MetadataUsers implements UserStore {
                             }
                         });
         present[0] = false;
-        return registration;
+        return PluginResources.of(listener).own(registration);
     }
 
     private static void tell(Listener listener, List<MetadataRecord> records) {

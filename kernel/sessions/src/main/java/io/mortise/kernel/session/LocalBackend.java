@@ -110,6 +110,11 @@ final class LocalBackend implements SessionBackend, Journal.Store {
         claim.returnPermit();
     }
 
+    /** Ends the session from any thread, even if its event loop has terminated. */
+    void end(Refusal reason) {
+        claim.end(reason);
+    }
+
     /** Removes the will before the session ends. */
     void discardWill(Journal.Confirmation then) {
         writer.append(

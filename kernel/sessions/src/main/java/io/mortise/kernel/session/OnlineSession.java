@@ -13,8 +13,10 @@ import io.mortise.kernel.delivery.feed.Target;
 import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.message.LogPosition;
 import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Delivery;
@@ -75,6 +77,7 @@ final class OnlineSession
 
     private boolean started;
     private boolean pumpScheduled;
+    private volatile Registration tracking = PluginResources.UNTRACKED;
     private boolean closed;
     private boolean lettingGo;
     private boolean namesItselfInRecords;
@@ -643,6 +646,7 @@ final class OnlineSession
             applyNextChange();
         }
         closed = true;
+        tracking.close();
         how = end;
         backend.closing(end);
         if (reason != null) {
@@ -677,8 +681,16 @@ final class OnlineSession
         backend.ended(how);
     }
 
+    /**
+     * Runs {@code ending} on any thread if the receiver's plugin stops and leaves the session open.
+     */
+    void closeWithPlugin(Registration ending) {
+        tracking = PluginResources.of(receiver).track(Runnable::run, ending);
+    }
+
     /** Called in place of closing if the event loop has terminated. */
     void abandoned() {
+        tracking.close();
         backend.closing(End.ABNORMAL);
         subscribing.releaseClaims();
     }

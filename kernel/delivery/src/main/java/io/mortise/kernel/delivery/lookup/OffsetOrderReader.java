@@ -5,6 +5,7 @@ package io.mortise.kernel.delivery.lookup;
 
 import io.mortise.kernel.delivery.feed.DeliveryLoop;
 import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.MessageReader;
 import io.mortise.spi.broker.Messages;
@@ -24,6 +25,7 @@ public final class OffsetOrderReader implements MessageReader, PickingReader.Pic
     private long next;
     private boolean waiting;
     private boolean scheduled;
+    private Registration tracking = PluginResources.UNTRACKED;
     private boolean closed;
 
     /**
@@ -44,6 +46,7 @@ public final class OffsetOrderReader implements MessageReader, PickingReader.Pic
         this.ended = ended;
         this.reader = new PickingReader(owner, partition, Visibility.STABLE, this);
         this.moves = partition.onAdvance(Visibility.COMMITTED, owner.turn().loop(), _ -> proceed());
+        this.tracking = PluginResources.of(listener).track(owner.turn().loop(), this::close);
         proceed();
     }
 
@@ -57,6 +60,7 @@ public final class OffsetOrderReader implements MessageReader, PickingReader.Pic
     public void close() {
         if (!closed) {
             closed = true;
+            tracking.close();
             moves.close();
             ended.run();
         }

@@ -5,7 +5,7 @@
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code
  * delivery.message}, {@code delivery.read}, {@code postings}, {@code record}, {@code routing},
- * {@code selector}.
+ * {@code runtime} and {@code selector}.
  */
 @NullMarked
 package io.mortise.kernel.delivery.lookup;

@@ -3,8 +3,10 @@
 
 package io.mortise.kernel.delivery.loop;
 
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.security.AccessRule;
@@ -27,6 +29,7 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
     private final String host;
     private final Runnable publishable;
     private final ClientPublisher publisher;
+    private Registration tracking = PluginResources.UNTRACKED;
     private boolean closed;
 
     /** See {@link io.mortise.spi.broker.Messages#publisher}. */
@@ -42,6 +45,7 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
         this.host = host;
         this.publishable = publishable;
         this.publisher = new ClientPublisher(context, this);
+        this.tracking = PluginResources.of(publishable).track(loop, this::close);
     }
 
     @Override
@@ -102,6 +106,7 @@ final class PlainPublisher implements io.mortise.spi.broker.Publisher, ClientPub
     public void close() {
         if (!closed) {
             closed = true;
+            tracking.close();
             publisher.settle(() -> contexts.release(principal.tenant(), context));
         }
     }

@@ -5,7 +5,7 @@
  *
  * <p>Imports {@code delivery}, {@code delivery.append}, {@code delivery.feed}, {@code
  * delivery.lookup}, {@code delivery.message}, {@code delivery.publish}, {@code record}, {@code
- * routing}.
+ * routing} and {@code runtime}.
  */
 @NullMarked
 package io.mortise.kernel.delivery.loop;

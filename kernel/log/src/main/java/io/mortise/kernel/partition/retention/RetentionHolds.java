@@ -5,6 +5,7 @@ package io.mortise.kernel.partition.retention;
 
 import io.mortise.kernel.partition.core.PartitionContext;
 import io.mortise.kernel.partition.core.PartitionMetrics;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.RetentionHold;
@@ -52,6 +53,7 @@ public final class RetentionHolds {
             long offset, RetentionHold.Policy policy, RetentionHold.Holder holder) {
         var hold = new Hold(offset, policy, holder);
         holds.add(hold);
+        hold.tracking = PluginResources.of(holder).track(Runnable::run, hold);
         return hold;
     }
 
@@ -127,6 +129,7 @@ public final class RetentionHolds {
         private final Policy policy;
         private final Holder holder;
         private final AtomicBoolean rescuing = new AtomicBoolean();
+        private volatile Registration tracking = PluginResources.UNTRACKED;
 
         Hold(long offset, Policy policy, Holder holder) {
             this.needed = new AtomicLong(offset);
@@ -184,6 +187,7 @@ public final class RetentionHolds {
 
         @Override
         public void close() {
+            tracking.close();
             holds.remove(this);
         }
     }

@@ -6,7 +6,9 @@ package io.mortise.kernel.queue.core;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.DeathReason;
@@ -48,8 +50,9 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     private boolean blocked;
     private volatile boolean active = true;
     private boolean cancelled;
-    private boolean closed;
+    private volatile boolean closed;
     private long lastTaken;
+    private volatile Registration tracking = PluginResources.UNTRACKED;
 
     // The current delivery.
     private long tag;
@@ -65,6 +68,14 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
 
     public void attach(AttachedConsumer consumer) {
         attached = consumer;
+    }
+
+    /** Ties the consumer to its plugin. Call it after the attachment to the queue is scheduled. */
+    public void closeWithPlugin() {
+        tracking = PluginResources.of(listener).track(spec.loop(), this::close);
+        if (closed) {
+            tracking.close();
+        }
     }
 
     /** See {@link ReservedMessages#of}. */
@@ -176,6 +187,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     void end(Refusal reason) {
         if (!closed) {
             closed = true;
+            tracking.close();
             listener.closed(reason);
         }
     }
@@ -345,6 +357,7 @@ public final class ConsumerEndpoint implements QueueConsumer, QueueDelivery {
     public void close() {
         if (!closed) {
             closed = true;
+            tracking.close();
             want(ConsumerCommands.Kind.CLOSE, lastTaken);
         }
     }

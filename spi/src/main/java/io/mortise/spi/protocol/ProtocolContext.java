@@ -12,6 +12,7 @@ import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.transaction.Transaction;
 
+import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,11 @@ public interface ProtocolContext extends PluginContext {
 
     /** Returns the store for the objects that clients define through this plugin. */
     Definitions definitions();
+
+    /** Returns the store for objects that are not durable, or null if this node has no queues. */
+    default @Nullable TransientDefinitions transientDefinitions() {
+        return null;
+    }
 
     /**
      * Returns the broker's users and access rules, for a protocol through which clients administer

@@ -5,9 +5,13 @@ package io.mortise.tests.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.ConnectionFactory;
+
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
 import io.mortise.kernel.plugin.PluginStatus;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.distribution.Shipped;
 import io.mortise.tests.process.KafkaRead;
 import io.netty.util.ResourceLeakDetector;
@@ -32,11 +36,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Upgrades of the bundles that are shipped, beside MQTT clients that must not notice. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS)
@@ -154,6 +161,107 @@ class ShippedUpgradesTest {
                 serveKafka(broker, 1);
             }
         }
+    }
+
+    @Test
+    void amqpKeepsWhatIsNotDurableUntilTheBrokerRestarts() throws Exception {
+        try (EmbeddedBroker broker = start()) {
+            Channel before = amqp(broker);
+            before.exchangeDeclare("lasting", "direct", true);
+            before.exchangeDeclare("passing", "fanout", false);
+            before.exchangeDeclare("deleted", "fanout", false);
+            before.exchangeDelete("deleted");
+            before.queueDeclare("transient", false, false, false, null);
+            before.queueDeclare("durable", true, false, false, null);
+            before.queueBind("transient", "lasting", "key");
+            before.queueBind("transient", "lasting", "unbound");
+            before.queueUnbind("transient", "lasting", "unbound");
+            before.exchangeBind("passing", "lasting", "key");
+            before.queueBind("durable", "passing", "");
+            before.queueBind(before.queueDeclare().getQueue(), "lasting", "exclusive");
+
+            upgradeAmqp(broker);
+            assertRouted(broker, 1);
+            broker.plugins().stop("protocol-amqp");
+            broker.plugins().start("protocol-amqp");
+            assertRouted(broker, 2);
+        }
+        try (EmbeddedBroker broker = start()) {
+            Channel channel = amqp(broker);
+            assertThatThrownBy(() -> channel.exchangeDeclarePassive("passing"))
+                    .rootCause()
+                    .hasMessageContaining("NOT_FOUND");
+        }
+    }
+
+    private static void assertRouted(EmbeddedBroker broker, int messages) throws Exception {
+        Channel channel = amqp(broker);
+        List<String> returned = new CopyOnWriteArrayList<>();
+        channel.addReturnListener(it -> returned.add(it.getRoutingKey()));
+        for (String key : List.of("key", "unbound", "exclusive")) {
+            channel.basicPublish("lasting", key, true, null, new byte[1]);
+        }
+        channel.waitForConfirmsOrDie();
+        assertThat(returned).containsExactly("unbound", "exclusive");
+        assertThat(channel.messageCount("transient")).isEqualTo(messages);
+        assertThat(channel.messageCount("durable")).isEqualTo(messages);
+        channel.exchangeDeclare("passing", "fanout", false);
+        assertThatThrownBy(() -> channel.exchangeDeclarePassive("deleted"))
+                .rootCause()
+                .hasMessageContaining("NOT_FOUND");
+    }
+
+    @Test
+    void aFailedUpgradeOfAmqpTakesNoDeadLetters(@TempDir Path folder) throws Exception {
+        Path definitions =
+                Files.writeString(folder.resolve("definitions.json"), "{\"queues\": []}");
+        try (EmbeddedBroker broker =
+                EmbeddedBroker.builder(data)
+                        .bundles(Shipped.home().resolve("plugins"))
+                        .config(
+                                "plugins: {protocol-amqp: {definitionsFile: '"
+                                        + definitions
+                                        + "'}}")
+                        .start()) {
+            Channel channel = amqp(broker);
+            channel.queueDeclare("dead", true, false, false, null);
+            channel.queueDeclare(
+                    "work",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "dead"));
+            Files.writeString(
+                    definitions, "{\"queues\": [{\"name\": \"q\", \"vhost\": \"absent\"}]}");
+            assertThatThrownBy(() -> upgradeAmqp(broker)).hasMessageContaining("keeps running");
+
+            var dead = new AtomicInteger();
+            channel.basicConsume("dead", true, (_, _) -> dead.incrementAndGet(), _ -> {});
+            for (int i = 0; i < 6; i++) {
+                channel.basicPublish("", "work", null, new byte[1]);
+                channel.waitForConfirmsOrDie();
+                channel.basicReject(
+                        channel.basicGet("work", false).getEnvelope().getDeliveryTag(), false);
+            }
+            Await.until("all dead letters arrive", () -> dead.get() == 6);
+        }
+    }
+
+    private static void upgradeAmqp(EmbeddedBroker broker) throws IOException {
+        try (InputStream jar = Files.newInputStream(bundle("protocol-amqp"))) {
+            assertThat(broker.plugins().upgrade(broker.plugins().receive(jar)).note()).isNull();
+        }
+    }
+
+    /** Opens a connection that ends when the plugin stops. */
+    private static Channel amqp(EmbeddedBroker broker) throws Exception {
+        var factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(broker.port("amqp"));
+        factory.setAutomaticRecoveryEnabled(false);
+        Channel channel = factory.newConnection().createChannel();
+        channel.confirmSelect();
+        return channel;
     }
 
     private EmbeddedBroker start() throws IOException, InterruptedException {

@@ -95,6 +95,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -365,7 +366,8 @@ final class ActiveServices {
                         admin.audit(),
                         supervisor,
                         listeners,
-                        protocols);
+                        protocols,
+                        new ConcurrentHashMap<>());
         plugins.register(ProtocolActivator.protocols(offered, loops));
         plugins.register(ProtocolActivator.admins(offered, admin, access));
         Set<PluginKind> serving =

@@ -16,6 +16,7 @@ import io.mortise.spi.protocol.ClientSupervision;
 import io.mortise.spi.protocol.ConnectionAcceptor;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.TransientDefinitions;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.transaction.Transaction;
@@ -53,6 +54,12 @@ class HostedProtocolContext extends HostedContext implements ProtocolContext {
     @Override
     public final Definitions definitions() {
         return definitions;
+    }
+
+    @Override
+    public final TransientDefinitions transientDefinitions() {
+        return services.transientDefinitions()
+                .computeIfAbsent(descriptor.id(), _ -> new InMemoryDefinitions());
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.transaction.Transaction;
 
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 
 /** The broker services that protocol and admin plugins receive. */
@@ -23,4 +24,5 @@ record ProtocolServices(
         Audit audit,
         ClientSupervision supervision,
         Listeners listeners,
-        RunningProtocols running) {}
+        RunningProtocols running,
+        ConcurrentMap<String, InMemoryDefinitions> transientDefinitions) {}

@@ -20,11 +20,14 @@ import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.ProtocolProvider;
 import io.mortise.spi.protocol.StatelessProtocolContext;
 import io.mortise.spi.protocol.StatelessProtocolProvider;
+import io.mortise.spi.protocol.TransientDefinitions;
 import io.mortise.spi.queue.Queues;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.transaction.Transaction;
 import io.netty.channel.Channel;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,6 +103,11 @@ final class StatelessActivator implements PluginActivator<ProtocolProvider> {
         @Override
         public Definitions definitions() {
             return environment.definitions(pluginId());
+        }
+
+        @Override
+        public @Nullable TransientDefinitions transientDefinitions() {
+            return null;
         }
 
         @Override

@@ -43,6 +43,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Plugin host and listeners without the rest of a broker. */
@@ -128,7 +129,8 @@ final class HostHarness implements AutoCloseable {
                                 absent(Audit.class),
                                 ClientSupervision.none(),
                                 listeners,
-                                new RunningProtocols()),
+                                new RunningProtocols(),
+                                new ConcurrentHashMap<>()),
                         2));
         host.addBundles();
         try {

@@ -79,6 +79,7 @@ public final class VirtualHost {
     private final QueueMaintenance keeper;
     private final RoutingTable table = new RoutingTable(this::knowsAllBindings);
     private final BoundFilters filters;
+    private final TransientTopology transients;
     private final ConcurrentMap<String, DeclaredQueue> declared = new ConcurrentHashMap<>();
     private final KeyedSerializer serializer = new KeyedSerializer();
     private final RecentMessages histories = new RecentMessages();
@@ -110,6 +111,7 @@ public final class VirtualHost {
         Topics topics = context.broker().topics();
         this.filters = new BoundFilters(tenant, topics, table);
         this.definitions = context.definitions();
+        this.transients = new TransientTopology(tenant, table, context);
         this.clock = context.clock();
         this.limits = new HostLimits(name, context.broker().memory());
         this.policies = new Policies(tenant, definitions, limits, () -> applied);
@@ -199,8 +201,7 @@ public final class VirtualHost {
             return CompletableFuture.failedFuture(refusal);
         }
         if (!wanted.durable()) {
-            Exchange there = table.add(wanted);
-            return CompletableFuture.completedFuture(there == null ? wanted : there);
+            return CompletableFuture.completedFuture(transients.add(wanted));
         }
         String key = StoredDefinition.name(tenant, wanted);
         return definitions
@@ -481,7 +482,7 @@ public final class VirtualHost {
     private CompletionStage<Void> add(
             Binding binding, CompletionStage<Void> filter, Executor executor) {
         if (!isDurable(binding)) {
-            return filter.thenRun(() -> table.bind(binding, name));
+            return filter.thenRun(() -> transients.bind(binding));
         }
         arising.add(binding);
         String key = StoredDefinition.name(tenant, binding);
@@ -540,6 +541,7 @@ public final class VirtualHost {
 
     /** Deletes the definitions, filters and histories of removed bindings and exchanges. */
     private CompletionStage<Void> cleanUp(Removed removed, Executor executor) {
+        transients.forget(removed);
         List<CompletionStage<?>> ends = new ArrayList<>();
         for (Exchange exchange : removed.exchanges()) {
             histories.forget(exchange.name());
@@ -612,6 +614,10 @@ public final class VirtualHost {
                 names.stream().map(declared::get).filter(Objects::nonNull).toList(), executor);
     }
 
+    TransientTopology transients() {
+        return transients;
+    }
+
     QueueMaintenance keeper() {
         return keeper;
     }
@@ -632,9 +638,11 @@ public final class VirtualHost {
 
     void defined(String exchange, @Nullable Exchange definition) {
         if (definition == null) {
+            Removed removed = table.removeExchange(exchange);
+            transients.forget(removed);
             deleteUnbound(
-                    table.removeExchange(exchange).exchanges().stream()
-                            .filter(removed -> !removed.name().equals(exchange))
+                    removed.exchanges().stream()
+                            .filter(it -> !it.name().equals(exchange))
                             .toList());
             return;
         }
@@ -659,7 +667,9 @@ public final class VirtualHost {
     void defined(Binding binding, boolean present) {
         early.remove(binding);
         if (!present) {
-            deleteUnbound(table.unbind(binding).exchanges());
+            Removed removed = table.unbind(binding);
+            transients.forget(removed);
+            deleteUnbound(removed.exchanges());
             return;
         } else if (arising.contains(binding)) {
             return;

@@ -13,6 +13,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.TransientDefinitions;
 import io.mortise.spi.security.AccessControl;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
@@ -50,6 +51,7 @@ public final class VirtualHosts implements AutoCloseable {
     private final DeclaredHosts declared;
     private final GlobalParameters parameters;
     private final Registration changes;
+    private final Registration transientChanges;
     private final Registration topics;
     private volatile boolean started;
     private volatile boolean recovered;
@@ -62,6 +64,12 @@ public final class VirtualHosts implements AutoCloseable {
         this.declared = new DeclaredHosts(context.definitions());
         this.parameters = new GlobalParameters(context.definitions(), context.broker().clusterId());
         this.changes = context.definitions().onChange(new Follower()::changed);
+        TransientDefinitions transients = context.transientDefinitions();
+        this.transientChanges =
+                transients == null
+                        ? () -> {}
+                        : transients.onChange(new TransientFollower()::changed);
+        hosts.values().forEach(host -> host.transients().forgetOrphans());
         started = true;
         hosts.values().forEach(VirtualHost::start);
         this.topics = context.broker().topics().onChange(Runnable::run, new WithQueues());
@@ -216,6 +224,7 @@ public final class VirtualHosts implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         topics.close();
+        transientChanges.close();
         changes.close();
         declared.close();
         parameters.close();
@@ -239,7 +248,20 @@ public final class VirtualHosts implements AutoCloseable {
         }
     }
 
-    private final class Follower implements StoredDefinition.Reader {
+    /** Follows the non-durable exchanges and bindings, which are encoded like the durable ones. */
+    private final class TransientFollower extends Follower {
+        @Override
+        public void exchange(TenantId tenant, String name, @Nullable Exchange exchange) {
+            of(tenant).transients().reported(name, exchange);
+        }
+
+        @Override
+        public void binding(TenantId tenant, Binding binding, boolean present) {
+            of(tenant).transients().reported(binding, present);
+        }
+    }
+
+    private class Follower implements StoredDefinition.Reader {
         void changed(String name, @Nullable String text) {
             StoredDefinition.read(name, text, this);
         }

@@ -190,12 +190,16 @@ final class Alarms implements AutoCloseable {
 
     /** Returns the alarms of authentication plugins, which broker nodes also run. */
     static List<Alarm> staleKeys(PluginHost plugins) {
-        String message =
-                "plugin '%s' cannot refresh its keys, so it accepts withdrawn keys and refuses new"
-                        + " ones. The log shows the cause";
-        return plugins.withStaleKeys().stream()
-                .map(id -> new Alarm(Kind.KEYS_STALE.label(), message.formatted(id)))
-                .toList();
+        return plugins.withStaleKeys().stream().map(Alarms::staleKeysOf).toList();
+    }
+
+    private static Alarm staleKeysOf(String plugin) {
+        return new Alarm(
+                Kind.KEYS_STALE.label(),
+                "plugin '"
+                        + plugin
+                        + "' cannot refresh its keys, so it accepts withdrawn keys and refuses new"
+                        + " ones. The log shows the cause");
     }
 
     private Stream<String> damage() {

@@ -7,6 +7,8 @@ import io.mortise.manifest.client.HttpAdminApi;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Connects to a {@link MortiseCluster} as its administrator, {@code auth.user}. */
 public final class ClusterAccess {
@@ -26,5 +28,18 @@ public final class ClusterAccess {
             throw new IOException("this namespace has no MortiseCluster " + name);
         }
         return new ClusterPass(client, cluster).servingEndpoint().open(timeout);
+    }
+
+    /** Returns true if a URL names a Service or a member of a cluster, with its namespace. */
+    public static boolean isUrlOf(String url, String namespace, String cluster) {
+        var names = new Names(namespace, cluster);
+        return Stream.of(names.base(), names.headless(), names.external(), names.brokers())
+                .map(service -> Pattern.quote(service + "." + namespace))
+                .anyMatch(
+                        host ->
+                                url.matches(
+                                        "(?i)https?://([\\w-]+\\.)?"
+                                                + host
+                                                + "((\\.svc|[:/]).*)?"));
     }
 }

@@ -4,6 +4,8 @@ package io.mortise.operator.resources;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import io.mortise.operator.cluster.ClusterAccess;
+
 import java.util.Set;
 
 /** The broker that a resource names. */
@@ -22,6 +24,13 @@ sealed interface BrokerAddress {
             case Cluster cluster -> namespace + "/" + cluster.name();
             case Url url -> url.url().replaceFirst("/$", "");
         };
+    }
+
+    /** Returns true if this address is a URL of the cluster that another one names. */
+    default boolean isUrlOf(BrokerAddress other, String otherNamespace) {
+        return this instanceof Url url
+                && other instanceof Cluster cluster
+                && ClusterAccess.isUrlOf(url.url(), otherNamespace, cluster.name());
     }
 
     /** Reads the field {@code broker}, or throws {@link InvalidSpec}. */

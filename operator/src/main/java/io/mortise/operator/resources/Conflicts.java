@@ -12,9 +12,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Compares a resource with the others of its namespace that name the same broker and tenant. Of two
+ * Compares a resource with the others that name the same broker and tenant. Of two in a namespace
  * that declare something differently, the younger yields. One that would prune what another
  * declares always yields. The others need not be valid, so that a typing error exposes nothing to
  * pruning.
@@ -45,18 +47,65 @@ final class Conflicts {
                                                 items,
                                                 theirs.getOrDefault(section, List.of()),
                                                 problems));
+                prunedSections(resource.getSpec(), other.getSpec())
+                        .forEach(section -> problems.add(pruningProblem(section, name(other))));
             }
         }
         return problems;
     }
 
+    /**
+     * Returns why a resource must not prune, given the resources of all namespaces. The rest of it
+     * is still applied, because the author of another namespace may have no rights in the broker.
+     */
+    static List<FieldProblem> withOtherNamespaces(
+            MortiseResources resource, List<MortiseResources> all) {
+        JsonNode spec = resource.getSpec();
+        if (!ResourcesSpec.prunes(spec)) {
+            return List.of();
+        }
+        List<FieldProblem> problems = new ArrayList<>();
+        for (MortiseResources other : all) {
+            if (!namespace(other).equals(namespace(resource)) && sharesScope(resource, other)) {
+                for (String section : prunedSections(spec, other.getSpec())) {
+                    problems.add(pruningProblem(section, namespace(other) + "/" + name(other)));
+                }
+            }
+        }
+        problems.sort(Comparator.comparing(FieldProblem::toString));
+        return problems;
+    }
+
+    /** Returns the sections in which pruning with one spec would delete an item of another. */
+    private static List<String> prunedSections(JsonNode spec, JsonNode other) {
+        Map<String, List<JsonNode>> theirs = ResourcesSpec.sections(other);
+        List<String> pruned = new ArrayList<>();
+        for (var entry : ResourcesSpec.sections(spec).entrySet()) {
+            String section = entry.getKey();
+            Set<JsonNode> mine =
+                    entry.getValue().stream().map(Conflicts::identity).collect(Collectors.toSet());
+            if (theirs.getOrDefault(section, List.of()).stream()
+                    .anyMatch(it -> !mine.contains(identity(it)) && prunes(spec, section, it))) {
+                pruned.add(section);
+            }
+        }
+        return pruned;
+    }
+
+    private static FieldProblem pruningProblem(String section, String other) {
+        return new FieldProblem(
+                "spec." + section,
+                "pruning would delete what the MortiseResources %s declares: give each its own prefix"
+                        .formatted(other));
+    }
+
     private static boolean sharesScope(MortiseResources resource, MortiseResources other) {
         try {
-            return brokerKey(resource).equals(brokerKey(other))
+            return sharesBroker(resource, other)
                     && ResourcesSpec.tenant(resource.getSpec())
                             .equals(ResourcesSpec.tenant(other.getSpec()));
         } catch (InvalidSpec unknownBroker) {
-            return true; // It may mean this one.
+            return namespace(other).equals(namespace(resource)); // It may mean this one.
         }
     }
 
@@ -72,25 +121,15 @@ final class Conflicts {
             positions.put(identity(mine.get(i)), i);
         }
         boolean younger = BY_AGE.compare(resource.getMetadata(), other.getMetadata()) > 0;
-        boolean pruned = false;
         for (JsonNode item : theirs) {
             Integer position = positions.get(identity(item));
-            if (position == null) {
-                pruned |= prunes(resource.getSpec(), section, item);
-            } else if (younger && !item.equals(mine.get(position))) {
+            if (position != null && younger && !item.equals(mine.get(position))) {
                 problems.add(
                         new FieldProblem(
                                 "spec." + section + "[" + position + "]",
                                 "the older MortiseResources %s declares %s differently"
                                         .formatted(name(other), identity(item))));
             }
-        }
-        if (pruned) {
-            problems.add(
-                    new FieldProblem(
-                            "spec." + section,
-                            "pruning would delete what the MortiseResources %s declares: give each its own prefix"
-                                    .formatted(name(other))));
         }
     }
 
@@ -112,9 +151,16 @@ final class Conflicts {
                 && name.startsWith(spec.path("prefix").asText());
     }
 
-    private static String brokerKey(MortiseResources resource) {
-        return BrokerAddress.parse(resource.getSpec().path("broker"))
-                .key(resource.getMetadata().getNamespace());
+    private static boolean sharesBroker(MortiseResources resource, MortiseResources other) {
+        BrokerAddress mine = BrokerAddress.parse(resource.getSpec().path("broker"));
+        BrokerAddress theirs = BrokerAddress.parse(other.getSpec().path("broker"));
+        return mine.key(namespace(resource)).equals(theirs.key(namespace(other)))
+                || mine.isUrlOf(theirs, namespace(other))
+                || theirs.isUrlOf(mine, namespace(resource));
+    }
+
+    private static String namespace(MortiseResources resource) {
+        return resource.getMetadata().getNamespace();
     }
 
     private static String name(MortiseResources resource) {

@@ -75,6 +75,8 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
         if (!conflicts.isEmpty()) {
             return report(resource, Outcome.of(Outcome.Reason.CONFLICT, conflicts), false);
         }
+        List<FieldProblem> foreign =
+                Conflicts.withOtherNamespaces(resource, context.getPrimaryCache().list().toList());
         String broker = spec.broker().key(namespace);
         if (!slots.tryAcquire(broker)) {
             return UpdateControl.<MortiseResources>noUpdate().rescheduleAfter(SLOT_INTERVAL);
@@ -84,9 +86,12 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
                     new ResourcesPass(
                             client,
                             resource.getMetadata(),
-                            spec,
+                            foreign.isEmpty() ? spec : spec.withoutPruning(),
                             memory(resource, List.of(broker, spec.tenant())));
             Outcome outcome = pass.run();
+            if (outcome.reason() == Outcome.Reason.APPLIED && !foreign.isEmpty()) {
+                outcome = Outcome.of(Outcome.Reason.CONFLICT, foreign);
+            }
             return report(
                     resource,
                     outcome,

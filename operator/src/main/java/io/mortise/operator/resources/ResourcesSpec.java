@@ -49,6 +49,10 @@ record ResourcesSpec(
                     "destination",
                     "routingKey");
 
+    ResourcesSpec withoutPruning() {
+        return new ResourcesSpec(broker, Pruning.NONE, tenant, manifest, users);
+    }
+
     /** Checks the form of a resource, and throws {@link InvalidSpec} with all its problems. */
     static ResourcesSpec parse(MortiseResources resource) {
         ObjectNode json = (ObjectNode) resource.getSpec();

@@ -106,6 +106,30 @@ final class ResourcesChecksTest {
         assertThat(Conflicts.of(younger, both)).hasSize(expected.equals("younger") ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    {url: 'http://a-mortise.apps:8080', secret: s}                           | 1
+                    {url: 'https://a-mortise-0.a-mortise-headless.apps.svc.lab/', secret: s} | 1
+                    {url: 'http://a-mortise.apps-2:8080', secret: s}                         | 0
+                    {cluster: a}                                                             | 0
+                    {clutser: a}                                                             | 0
+                    """)
+    void findsWhatAnotherNamespaceDeclaresInTheSameBroker(String broker, int problems)
+            throws IOException {
+        MortiseResources own = resource("a", "{prune: true, topics: [{name: own}]}");
+        MortiseResources foreign =
+                resource("a", "{broker: " + broker + ", prune: true, topics: [{name: t}]}");
+        foreign.getMetadata().setNamespace("team");
+        List<MortiseResources> both = List.of(own, foreign);
+
+        assertThat(Conflicts.withOtherNamespaces(own, both)).hasSize(problems);
+        assertThat(Conflicts.withOtherNamespaces(foreign, both)).hasSize(problems);
+    }
+
     private static MortiseResources resource(String name, String yaml) throws IOException {
         ObjectNode spec = (ObjectNode) new YAMLMapper().readTree(yaml);
         if (!spec.has("broker")) {

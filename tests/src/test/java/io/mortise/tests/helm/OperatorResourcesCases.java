@@ -450,6 +450,22 @@ abstract class OperatorResourcesCases {
     }
 
     @Test
+    void pruningSparesWhatAnotherNamespaceDeclares() throws Exception {
+        create("owner", "topics: [{name: spared-theirs}]");
+        await("owner", APPLIED);
+        String owner = namespace + "/owner";
+        enterNewNamespace();
+
+        create(
+                "pruner",
+                "{prefix: spared, prune: true, deleteData: true, topics: [{name: spared-own}]}");
+
+        assertThat(await("pruner", "False Conflict")).contains(owner);
+        assertThat(names("topics")).contains("spared-theirs", "spared-own");
+        assertThat(proxy.requests()).noneMatch(it -> it.method().equals("DELETE"));
+    }
+
+    @Test
     void aFightBetweenNamespacesIsReported() throws Exception {
         create("rival", "topics: [{name: fought, configs: {retention.ms: 1000000}}]");
         await("rival", APPLIED);

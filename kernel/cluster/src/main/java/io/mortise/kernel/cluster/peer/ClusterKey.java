@@ -6,6 +6,7 @@ import io.mortise.kernel.listener.PemParser;
 import io.mortise.kernel.runtime.WholeFile;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.security.PemText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,12 @@ public final class ClusterKey {
             X509Certificate[] all = PemParser.certificates(pem);
             X509Certificate certificate = all[0];
             // A certificate without a key may be an issuer's, which must not be trusted.
-            int keys = (int) PRIVATE_KEY.matcher(pem).results().count();
+            int keys =
+                    (int)
+                            PRIVATE_KEY
+                                    .matcher(PemText.withoutCommentedBlocks(pem))
+                                    .results()
+                                    .count();
             if (!certificate.getPublicKey().getAlgorithm().equals(ALGORITHM)) {
                 throw refusal("the file " + file + " does not hold an elliptic-curve key");
             }

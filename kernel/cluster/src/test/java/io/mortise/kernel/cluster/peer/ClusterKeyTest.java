@@ -36,6 +36,17 @@ final class ClusterKeyTest {
     }
 
     @Test
+    void doesNotTrustACertificateWhoseKeyIsCommentedOut() throws Exception {
+        int certificate = SECOND.indexOf(CERTIFICATE);
+        String withdrawn =
+                SECOND.substring(0, certificate).replaceAll("(?m)^", "# ")
+                        + SECOND.substring(certificate);
+
+        assertThat(TestKeys.load(directory, FIRST + SECOND).fingerprints()).hasSize(2);
+        assertThat(TestKeys.load(directory, FIRST + withdrawn).fingerprints()).hasSize(1);
+    }
+
+    @Test
     void refusesAMissingFile() {
         Path file = directory.resolve("none.key");
         assertThatThrownBy(() -> ClusterKey.load(file))

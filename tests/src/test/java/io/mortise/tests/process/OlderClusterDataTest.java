@@ -167,6 +167,10 @@ class OlderClusterDataTest {
         new AdminClient(active).createTopic("added");
         cluster.stop(first);
         cluster.restart(second);
+        // The third may lead through the handover, but resigns if the second starts slowly.
+        cluster.await(
+                "the second member to follow a leader",
+                () -> cluster.node(second).log().contains("Node " + second + " is passive; node"));
         int third = cluster.awaitActive();
         assertThat(third).isNotIn(stalled);
         active = ready(cluster, third);

@@ -101,8 +101,10 @@ enum Scope {
                     PUT,DELETE /user-limits/{user}/{name}; PUT,DELETE /operator-policies/{vhost}/{name}
                     GET /global-parameters; GET,PUT,DELETE /global-parameters/{name}
                     GET,PUT /cluster-name; GET,POST /definitions; GET,POST /definitions/{vhost}
-                    GET /parameters; GET /parameters/{vhost}; GET /parameters/{component}/{vhost}
+                    GET /parameters; GET /parameters/{component}; GET /parameters/{component}/{vhost}
                     PUT /parameters/{component}/{vhost}/{name}; POST /rebalance/queues
+                    GET /nodes/{name}/memory; GET /shovels; GET /shovels/{vhost}
+                    GET /federation-links; GET /federation-links/{vhost}
                     """,
                     "");
 

@@ -5,8 +5,10 @@ package io.mortise.tests.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.GetResponse;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.PluginState;
@@ -209,6 +211,39 @@ class ShippedUpgradesTest {
         assertThatThrownBy(() -> channel.exchangeDeclarePassive("deleted"))
                 .rootCause()
                 .hasMessageContaining("NOT_FOUND");
+    }
+
+    @Test
+    void aRecentHistorySurvivesAnUpgradeAndKeepsItsLength() throws Exception {
+        var properties = new AMQP.BasicProperties.Builder().messageId("größe").build();
+        try (EmbeddedBroker broker = start()) {
+            for (byte round = 1; round <= 2; round++) {
+                Channel channel = amqp(broker);
+                channel.exchangeDeclare(
+                        "a/b",
+                        "x-recent-history",
+                        true,
+                        false,
+                        Map.of("x-recent-history-length", 3));
+                channel.basicPublish("a/b", "温度", properties, new byte[] {round});
+                channel.basicPublish("a/b", "温度", properties, new byte[] {(byte) -round});
+                channel.waitForConfirmsOrDie();
+                upgradeAmqp(broker);
+            }
+            Channel channel = amqp(broker);
+            String queue = channel.queueDeclare().getQueue();
+            channel.queueBind(queue, "a/b", "");
+            for (byte expected : new byte[] {-1, 2, -2}) {
+                GetResponse message = channel.basicGet(queue, true);
+                assertThat(message.getBody()).containsExactly(expected);
+                assertThat(message.getEnvelope().getRoutingKey()).isEqualTo("温度");
+                assertThat(message.getProps().getMessageId()).isEqualTo("größe");
+            }
+            channel.exchangeDelete("a/b");
+            channel.exchangeDeclare("a/b", "x-recent-history", true);
+            channel.queueBind(queue, "a/b", "");
+            assertThat(channel.basicGet(queue, true)).isNull();
+        }
     }
 
     @Test

@@ -2,23 +2,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.host;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mortise.protocol.amqp.codec.BasicProperties;
 import io.mortise.protocol.amqp.codec.FieldValue;
 import io.mortise.protocol.amqp.routing.Exchange;
 import io.mortise.protocol.amqp.routing.RoutingTable;
+import io.mortise.spi.TenantId;
+import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.TransientDefinitions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The latest messages of recent-history exchanges, which are replayed to queues that are bound
  * later. As in RabbitMQ, they are kept in memory and lost at a restart. Thread-safe.
+ *
+ * <p>Each message is a transient definition, so that it outlives this run of the plugin. This class
+ * indexes the kernel's reports of them, and does not hold its lock while it changes a definition.
  */
 public final class RecentMessages {
     /** The size limit for one exchange, above which the oldest messages are dropped. */
@@ -29,18 +42,60 @@ public final class RecentMessages {
      */
     private static final long MAX_TOTAL_BYTES = 64 * 1024 * 1024;
 
-    /** The bytes that each message adds to the total, in addition to its properties and body. */
+    /** The bytes that each message adds to the total, in addition to its encoded form. */
     private static final int OVERHEAD_BYTES = 256;
 
     private static final String NOT_KEPT = "x-recent-history-no-store";
 
-    private final ConcurrentMap<String, History> all = new ConcurrentHashMap<>();
-    private final AtomicLong totalBytes = new AtomicLong();
+    private final TenantId tenant;
+    private final @Nullable TransientDefinitions store;
+
+    /** Starts at a random number, so that the runs of the plugin use different keys. */
+    private final AtomicLong numbers;
+
+    private final Map<String, History> all = new HashMap<>();
+    private long totalBytes;
+
+    RecentMessages(TenantId tenant, ProtocolContext context) {
+        this.tenant = tenant;
+        this.store = context.transientDefinitions();
+        this.numbers = new AtomicLong(context.random().nextLong());
+    }
 
     /** A message as it was published. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Remembered(
-            String exchange, String routingKey, BasicProperties properties, byte[] body) {}
+            String exchange, String routingKey, BasicProperties properties, byte[] body) {
+        /**
+         * Encodes the body, exchange, routing key and properties, each after its length, with one
+         * character for each byte.
+         */
+        private String encode() {
+            ByteBuf out = Unpooled.buffer(OVERHEAD_BYTES + body.length);
+            for (byte[] field :
+                    List.of(
+                            body,
+                            exchange.getBytes(UTF_8),
+                            routingKey.getBytes(UTF_8),
+                            properties.appendTo(new byte[0]))) {
+                out.writeInt(field.length).writeBytes(field);
+            }
+            return out.toString(ISO_8859_1);
+        }
+
+        private static Remembered decode(String text) {
+            ByteBuf in = Unpooled.wrappedBuffer(text.getBytes(ISO_8859_1));
+            byte[] body = ByteBufUtil.getBytes(in.readSlice(in.readInt()));
+            String exchange = in.readSlice(in.readInt()).toString(UTF_8);
+            String routingKey = in.readSlice(in.readInt()).toString(UTF_8);
+            BasicProperties properties = BasicProperties.read(in.readSlice(in.readInt()));
+            return new Remembered(exchange, routingKey, properties, body);
+        }
+
+        private static int bodyLength(String text) {
+            return ByteBuffer.wrap(text.substring(0, Integer.BYTES).getBytes(ISO_8859_1)).getInt();
+        }
+    }
 
     /**
      * Stores a message in the history of each recent-history exchange that it passed.
@@ -67,66 +122,92 @@ public final class RecentMessages {
     /** Stores a message in the exchange's history, unless its no-store header is set. */
     private void remember(Exchange exchange, Remembered message) {
         FieldValue notKept = message.properties().headers().get(NOT_KEPT);
-        if (notKept == null || !Boolean.TRUE.equals(notKept.value())) {
-            all.computeIfAbsent(exchange.name(), _ -> new History())
-                    .add(message, exchange.historyLength());
+        if (notKept != null && Boolean.TRUE.equals(notKept.value())) {
+            return;
         }
+        put(exchange.name(), numbers.incrementAndGet(), message.encode());
+        trim(exchange.name(), exchange.historyLength());
+    }
+
+    /** Returns true if the exchange has no history. */
+    public synchronized boolean isEmpty(String exchange) {
+        return !all.containsKey(exchange);
     }
 
     /** Returns the history of an exchange, oldest first. */
     public List<Remembered> of(String exchange) {
+        return texts(exchange).stream().map(Remembered::decode).toList();
+    }
+
+    private synchronized List<String> texts(String exchange) {
         History history = all.get(exchange);
-        return history == null ? List.of() : history.messages();
+        return history == null ? List.of() : List.copyOf(history.texts.values());
     }
 
     /** Discards the history of a deleted exchange. */
     void forget(String exchange) {
-        History history = all.remove(exchange);
-        if (history != null) {
-            history.clear();
+        trim(exchange, 0);
+    }
+
+    /** Discards the histories of exchanges that were deleted while the plugin was stopped. */
+    void forgetOrphans(RoutingTable table) {
+        List<String> exchanges;
+        synchronized (this) {
+            exchanges = List.copyOf(all.keySet());
+        }
+        exchanges.stream().filter(it -> table.exchange(it) == null).forEach(this::forget);
+    }
+
+    private void trim(String exchange, long maxLength) {
+        Long oldest;
+        while ((oldest = oldestOverLimit(exchange, maxLength)) != null) {
+            put(exchange, oldest, null);
+            reported(exchange, oldest, null); // A run that is stopping gets no more reports.
         }
     }
 
-    private static long heapBytes(Remembered message) {
-        return (long) OVERHEAD_BYTES
-                + message.properties().asBuffer().readableBytes()
-                + message.body().length;
+    private synchronized @Nullable Long oldestOverLimit(String exchange, long maxLength) {
+        History history = all.get(exchange);
+        if (history == null) {
+            return null;
+        }
+        int length = history.texts.size();
+        boolean over =
+                length > maxLength
+                        || (history.bodyBytes > MAX_BYTES && length > 1)
+                        || totalBytes > MAX_TOTAL_BYTES;
+        return over ? history.texts.sequencedKeySet().getFirst() : null;
     }
 
-    private final class History {
-        private final Deque<Remembered> messages = new ArrayDeque<>();
-        private long bytes;
-        private boolean forgotten;
-
-        synchronized void add(Remembered message, long most) {
-            if (forgotten) {
-                return;
-            }
-            messages.add(message);
-            bytes += message.body().length;
-            totalBytes.addAndGet(heapBytes(message));
-            while (messages.size() > most
-                    || (bytes > MAX_BYTES && messages.size() > 1)
-                    || (totalBytes.get() > MAX_TOTAL_BYTES && !messages.isEmpty())) {
-                removeOldest();
-            }
+    private void put(String exchange, long number, @Nullable String text) {
+        if (store == null) {
+            reported(exchange, number, text);
+        } else {
+            store.put(StoredDefinition.name(tenant, exchange, number), text);
         }
+    }
 
-        synchronized void clear() {
-            forgotten = true;
-            while (!messages.isEmpty()) {
-                removeOldest();
-            }
+    /** Applies the kernel's report of a message, whose text is null if it was dropped. */
+    synchronized void reported(String exchange, long number, @Nullable String text) {
+        History history = all.computeIfAbsent(exchange, _ -> new History());
+        String before =
+                text == null ? history.texts.remove(number) : history.texts.put(number, text);
+        count(history, text, 1);
+        count(history, before, -1);
+        if (history.texts.isEmpty()) {
+            all.remove(exchange);
         }
+    }
 
-        private void removeOldest() {
-            Remembered oldest = messages.remove();
-            bytes -= oldest.body().length;
-            totalBytes.addAndGet(-heapBytes(oldest));
+    private void count(History history, @Nullable String text, long sign) {
+        if (text != null) {
+            history.bodyBytes += sign * Remembered.bodyLength(text);
+            totalBytes += sign * (OVERHEAD_BYTES + text.length());
         }
+    }
 
-        synchronized List<Remembered> messages() {
-            return List.copyOf(messages);
-        }
+    private static final class History {
+        final SequencedMap<Long, String> texts = new LinkedHashMap<>();
+        long bodyBytes;
     }
 }

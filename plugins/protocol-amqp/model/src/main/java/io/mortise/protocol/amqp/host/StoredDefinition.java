@@ -26,11 +26,13 @@ import java.util.TreeMap;
  * exchange/<tenant>/<name>} with the declaration, {@code binding/<tenant>/<encoded binding>} with
  * an empty text, {@code policy/<tenant>/<name>} and {@code operator-policy/<tenant>/<name>} with
  * the policy, and {@code topic-permission/<tenant>/<user and exchange>} with the expressions.
- * Structured values are field tables in base64.
+ * Structured values are field tables in base64. The messages of recent-history exchanges are
+ * transient definitions named {@code recent/<tenant>/<number>/<exchange>}.
  */
 final class StoredDefinition {
     private static final String EXCHANGE = "exchange/";
     private static final String BINDING = "binding/";
+    private static final String RECENT = "recent/";
     private static final String POLICY = "policy/";
     private static final String OPERATOR_POLICY = "operator-policy/";
     private static final String TOPIC_PERMISSION = "topic-permission/";
@@ -43,6 +45,10 @@ final class StoredDefinition {
         void exchange(TenantId tenant, String name, @Nullable Exchange it);
 
         void binding(TenantId tenant, Binding binding, boolean present);
+
+        /** Receives an encoded message of an exchange's history, or null if it was dropped. */
+        default void recentMessage(
+                TenantId tenant, String exchange, long number, @Nullable String text) {}
 
         /** Receives a policy, which is null if it was deleted. */
         void policy(TenantId tenant, Policies.Kind kind, String name, @Nullable Policy it);
@@ -73,6 +79,10 @@ final class StoredDefinition {
         fields.put("key", binding.routingKey());
         fields.put("arguments", binding.arguments());
         return BINDING + tenant.name() + "/" + write(fields);
+    }
+
+    static String name(TenantId tenant, String exchange, long recentMessage) {
+        return RECENT + tenant.name() + "/" + recentMessage + "/" + exchange;
     }
 
     static String name(TenantId tenant, Policies.Kind kind, String policy) {
@@ -113,6 +123,13 @@ final class StoredDefinition {
             reader.exchange(tenant, rest, text == null ? null : exchange(rest, read(text)));
         } else if (name.startsWith(BINDING)) {
             reader.binding(tenant, binding(read(rest)), text != null);
+        } else if (name.startsWith(RECENT)) {
+            int slash = rest.indexOf('/');
+            reader.recentMessage(
+                    tenant,
+                    rest.substring(slash + 1),
+                    Long.parseLong(rest.substring(0, slash)),
+                    text);
         } else if (name.startsWith(POLICY) || name.startsWith(OPERATOR_POLICY)) {
             boolean operators = name.startsWith(OPERATOR_POLICY);
             Policies.Kind kind = operators ? Policies.Kind.OPERATOR_POLICY : Policies.Kind.POLICY;

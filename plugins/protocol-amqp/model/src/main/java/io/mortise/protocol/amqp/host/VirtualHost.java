@@ -82,7 +82,7 @@ public final class VirtualHost {
     private final TransientTopology transients;
     private final ConcurrentMap<String, DeclaredQueue> declared = new ConcurrentHashMap<>();
     private final KeyedSerializer serializer = new KeyedSerializer();
-    private final RecentMessages histories = new RecentMessages();
+    private final RecentMessages histories;
     private final Streams streams;
     private final DeliveryWarnings warnings;
     private final AutoDeletions autoDeletions = new AutoDeletions();
@@ -112,6 +112,7 @@ public final class VirtualHost {
         this.filters = new BoundFilters(tenant, topics, table);
         this.definitions = context.definitions();
         this.transients = new TransientTopology(tenant, table, context);
+        this.histories = new RecentMessages(tenant, context);
         this.clock = context.clock();
         this.limits = new HostLimits(name, context.broker().memory());
         this.policies = new Policies(tenant, definitions, limits, () -> applied);
@@ -640,6 +641,7 @@ public final class VirtualHost {
         if (definition == null) {
             Removed removed = table.removeExchange(exchange);
             transients.forget(removed);
+            histories.forget(exchange);
             deleteUnbound(
                     removed.exchanges().stream()
                             .filter(it -> !it.name().equals(exchange))

@@ -70,6 +70,7 @@ public final class VirtualHosts implements AutoCloseable {
                         ? () -> {}
                         : transients.onChange(new TransientFollower()::changed);
         hosts.values().forEach(host -> host.transients().forgetOrphans());
+        hosts.values().forEach(host -> host.histories().forgetOrphans(host.table()));
         started = true;
         hosts.values().forEach(VirtualHost::start);
         this.topics = context.broker().topics().onChange(Runnable::run, new WithQueues());
@@ -248,8 +249,14 @@ public final class VirtualHosts implements AutoCloseable {
         }
     }
 
-    /** Follows the non-durable exchanges and bindings, which are encoded like the durable ones. */
+    /** Follows recent messages, and the exchanges and bindings that are not durable. */
     private final class TransientFollower extends Follower {
+        @Override
+        public void recentMessage(
+                TenantId tenant, String exchange, long number, @Nullable String text) {
+            of(tenant).histories().reported(exchange, number, text);
+        }
+
         @Override
         public void exchange(TenantId tenant, String name, @Nullable Exchange exchange) {
             of(tenant).transients().reported(name, exchange);

@@ -36,7 +36,7 @@ final class HistoryReplay {
                 cause,
                 host.bind(binding, channel.connection().loop().executor()),
                 _ -> {
-                    if (known || host.histories().of(binding.source()).isEmpty()) {
+                    if (known || host.histories().isEmpty(binding.source())) {
                         next.run();
                     } else {
                         Steps.then(channel, cause, replay(channel, host, binding), _ -> next.run());

@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.kernel.plugin.PluginHost;
+import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.spi.admin.Administration;
 import io.mortise.spi.testing.Await;
 import io.mortise.spi.testing.SharedFixture;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,10 +83,14 @@ class BrokerNodesTest {
     }
 
     private static double receivedBytes(EmbeddedBroker node) {
+        return metric(node, "mortise_mirror_received_bytes_total");
+    }
+
+    private static double metric(EmbeddedBroker node, String name) {
         return node.administration()
                 .metrics()
                 .lines()
-                .filter(it -> it.startsWith("mortise_mirror_received_bytes_total"))
+                .filter(it -> it.startsWith(name))
                 .mapToDouble(it -> Double.parseDouble(it.substring(it.lastIndexOf(' '))))
                 .sum();
     }
@@ -366,6 +373,58 @@ class BrokerNodesTest {
         Path jar = Files.write(folder.resolve("large.jar"), new byte[32 << 20]);
 
         assertThat(cluster.command(10, "plugin install " + jar)).contains("on a member");
+    }
+
+    @Test
+    void aSessionThatAStoppedPluginLeftOpenEnds() throws Exception {
+        String source =
+                """
+                package toy;
+
+                import io.mortise.spi.*;
+                import io.mortise.spi.broker.*;
+                import io.mortise.spi.protocol.*;
+                import io.mortise.spi.security.*;
+                import java.lang.reflect.Proxy;
+                import java.util.concurrent.*;
+
+                public final class Careless implements ProtocolProvider, StatelessProtocolProvider, Protocol {
+                    private final ExecutorService loop = Executors.newSingleThreadExecutor();
+
+                    @Override public Protocol startStateless(StatelessProtocolContext context) throws Exception {
+                        var receiver = (Receiver) Proxy.newProxyInstance(getClass().getClassLoader(),
+                                new Class<?>[] {Receiver.class}, (self, method, arguments) -> null);
+                        var request = new Sessions.SessionRequest(Principal.ofBroker(TenantId.DEFAULT), "",
+                                "careless-" + context.broker().self().id(), loop, true, 0, 1, null);
+                        loop.execute(() -> context.broker().sessions().open(
+                                request, receiver, (session, refusal) -> session.start()));
+                        return this;
+                    }
+
+                    @Override public Protocol start(ProtocolContext context) { return this; }
+                    @Override public boolean ready() { return true; }
+                    @Override public void drain(long timeoutNanos) { }
+                    @Override public void close() { loop.close(); }
+                }
+                """;
+        byte[] jar =
+                TestBundle.of("careless")
+                        .imports("io.mortise.spi.security")
+                        .provider("toy.Careless")
+                        .source("toy.Careless", source)
+                        .bytes();
+        Await.until("the end of other tests' sessions", () -> lentSessions() == 0);
+        PluginHost plugins = cluster.active().plugins();
+        plugins.install(plugins.receive(new ByteArrayInputStream(jar)));
+        Await.until("a session on each node", () -> lentSessions() == 2);
+
+        plugins.uninstall("careless");
+
+        Await.until("the end of the sessions", () -> lentSessions() == 0);
+    }
+
+    private static double lentSessions() {
+        return metric(cluster.active(), "mortise_sessions_lent");
     }
 
     @Test

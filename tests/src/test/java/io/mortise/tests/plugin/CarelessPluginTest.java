@@ -3,16 +3,23 @@
 package io.mortise.tests.plugin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.TestBundle;
+import io.mortise.spi.runtime.StorageFile;
+import io.mortise.spi.storage.StorageEngineProvider;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The kernel releases the handles of a plugin that closes none of them. */
 @Timeout(300)
@@ -80,6 +87,49 @@ class CarelessPluginTest {
                 @Override public void close() { loop.close(); }
             }
             """;
+
+    private static final String STORAGE_SOURCE =
+            """
+            package toy;
+
+            import io.mortise.spi.runtime.*;
+            import io.mortise.spi.storage.*;
+            import java.io.IOException;
+
+            public final class Failing implements StorageEngineProvider {
+                @Override public String name() { return "failing"; }
+
+                @Override public StorageEngine open(StorageContext context) throws IOException {
+                    // The property keeps the garbage collector from closing them.
+                    System.getProperties().put("careless.handles", java.util.List.of(
+                            context.files().open("file", FileLayer.OpenMode.WRITE),
+                            context.files().lock("lock")));
+                    throw new IOException("failed after locking");
+                }
+            }
+            """;
+
+    @Test
+    void theFilesAndLocksOfAFailedEngineAreClosed(@TempDir Path data) throws Exception {
+        byte[] jar =
+                TestBundle.of("failing")
+                        .kind("storage", StorageEngineProvider.class.getName())
+                        .provider("toy.Failing")
+                        .source("toy.Failing", STORAGE_SOURCE)
+                        .bytes();
+        try (var broker = EmbeddedBroker.builder(data).plugins("storage-segment").start()) {
+            var received = broker.plugins().receive(new ByteArrayInputStream(jar));
+            assertThatThrownBy(() -> broker.plugins().install(received))
+                    .hasMessageContaining("failed after locking");
+            var handles = (List<?>) System.getProperties().get("careless.handles");
+            assertThatThrownBy(() -> broker.plugins().start("failing"))
+                    .hasMessageContaining("failed after locking");
+            assertThatThrownBy(((StorageFile) requireNonNull(handles).getFirst())::size)
+                    .isInstanceOf(ClosedChannelException.class);
+        } finally {
+            System.getProperties().remove("careless.handles");
+        }
+    }
 
     /** A callback that the kernel still held would keep the classes loaded, which the note says. */
     @Test

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.runtime;
 
+import io.mortise.spi.Registration;
 import io.mortise.spi.runtime.StorageFile;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -31,12 +33,28 @@ final class DiskFile implements StorageFile {
     /** Opened by the first direct append, and closed when the file is truncated. */
     private volatile DirectIo.@Nullable Appender appender;
 
+    private volatile Registration tracking = PluginResources.UNTRACKED;
+
     DiskFile(String path, FileChannel channel, DiskFileLayer layer, boolean writable) {
         this.path = path;
         this.channel = channel;
         this.layer = layer;
         this.writable = writable;
         this.fileKey = writable ? DirectIo.fileKey(layer.root().resolve(path)) : null;
+    }
+
+    /** Closes this file when a plugin's run ends, if not before. */
+    DiskFile closeWith(PluginResources run) {
+        tracking = run.track(Runnable::run, this::closeUnchecked);
+        return this;
+    }
+
+    private void closeUnchecked() {
+        try {
+            close();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     @Override
@@ -188,6 +206,7 @@ final class DiskFile implements StorageFile {
 
     @Override
     public void close() throws IOException {
+        tracking.close();
         try (channel) {
             closeAppender();
         }

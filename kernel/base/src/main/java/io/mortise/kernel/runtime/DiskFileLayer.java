@@ -39,6 +39,7 @@ public final class DiskFileLayer implements FileLayer {
     private final Path root;
     private final FileAttribute<?>[] attributes;
     private final DirectIo directIo;
+    private final PluginResources owner;
 
     /** Creates a layer over {@code root}. The directory is created durably if it is missing. */
     public DiskFileLayer(Path root) throws IOException {
@@ -47,7 +48,12 @@ public final class DiskFileLayer implements FileLayer {
     }
 
     private DiskFileLayer(Path root, FileAttribute<?>[] attributes) {
+        this(root, attributes, PluginResources.NONE);
+    }
+
+    private DiskFileLayer(Path root, FileAttribute<?>[] attributes, PluginResources owner) {
         this.root = root;
+        this.owner = owner;
         this.attributes = attributes;
         this.directIo = new DirectIo(root);
     }
@@ -88,6 +94,11 @@ public final class DiskFileLayer implements FileLayer {
         return new DiskFileLayer(resolve(directory));
     }
 
+    /** Returns a layer over the same directory whose files and locks end with a plugin's run. */
+    public DiskFileLayer ownedBy(PluginResources run) {
+        return new DiskFileLayer(root, attributes, run);
+    }
+
     /** The directory that all paths are relative to. */
     public Path root() {
         return root;
@@ -125,10 +136,11 @@ public final class DiskFileLayer implements FileLayer {
                     case CREATE_NEW -> CREATE_NEW;
                 };
         return new DiskFile(
-                path,
-                FileChannel.open(resolve(path), options, attributes),
-                this,
-                mode != OpenMode.READ);
+                        path,
+                        FileChannel.open(resolve(path), options, attributes),
+                        this,
+                        mode != OpenMode.READ)
+                .closeWith(owner);
     }
 
     @Override
@@ -201,7 +213,7 @@ public final class DiskFileLayer implements FileLayer {
             throw new IOException(
                     "'" + resolve(path) + "' is locked: another process uses this directory");
         }
-        return () -> closeQuietly(channel);
+        return owner.own(() -> closeQuietly(channel));
     }
 
     private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {

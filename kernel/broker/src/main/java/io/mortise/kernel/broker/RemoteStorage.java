@@ -13,6 +13,7 @@ import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.remote.RemoteAccess;
 import io.mortise.kernel.remote.StoreMonitor;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Registration;
 import io.mortise.spi.tiered.Tier;
 import io.mortise.spi.tiered.TierProvider;
@@ -118,7 +119,7 @@ final class RemoteStorage implements PluginActivator<TierProvider> {
     @Override
     public PluginActivator.ActivePlugin start(PluginScope scope, TierProvider provider)
             throws Exception {
-        DiskFileLayer cache = files.below("remote-cache");
+        DiskFileLayer cache = files.below("remote-cache").ownedBy(PluginResources.of(provider));
         Tier tier =
                 provider.open(
                         new HostedStorageContext(scope, environment, cache, cache.root()),

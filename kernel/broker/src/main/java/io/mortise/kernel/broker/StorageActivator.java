@@ -7,6 +7,7 @@ import io.mortise.kernel.partition.LogHost;
 import io.mortise.kernel.plugin.PluginActivator;
 import io.mortise.kernel.plugin.PluginScope;
 import io.mortise.kernel.runtime.DiskFileLayer;
+import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.LogId;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TopicId;
@@ -69,7 +70,7 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
         String id = scope.descriptor().id();
         var within = new WithinLoader(provider, scope.loader());
         Registration engine =
-                logs.register(within, directory -> context(scope, provider.name(), directory));
+                logs.register(within, directory -> context(scope, provider, directory));
         enginesByPlugin.computeIfAbsent(id, plugin -> new ArrayList<>()).add(provider.name());
         return drainNanos -> {
             enginesByPlugin.remove(id);
@@ -77,9 +78,11 @@ final class StorageActivator implements PluginActivator<StorageEngineProvider> {
         };
     }
 
-    private StorageContext context(PluginScope scope, String engine, LogDirectory directory)
+    private StorageContext context(
+            PluginScope scope, StorageEngineProvider provider, LogDirectory directory)
             throws IOException {
-        DiskFileLayer below = disks.below(directory, engine);
+        DiskFileLayer below =
+                disks.below(directory, provider.name()).ownedBy(PluginResources.of(provider));
         return new HostedStorageContext(
                 scope, environment, directory.name(), disks.around(directory, below), below.root());
     }

@@ -140,6 +140,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
         if (refusal == null && ending == null) {
             context = node.contexts.acquire(tenant(), request.loop());
             session = new OnlineSession(node, this, context, request, receiver, state);
+            session.closeWithPlugin(reason -> execute(() -> end(reason)));
             callback.completed(session, null);
         } else {
             callback.completed(null, refusal == null ? ending : refusal);

@@ -3,7 +3,6 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Sessions;
@@ -33,8 +32,7 @@ final class LocalRequester implements SessionRequester {
     @Override
     public SessionHolder create(LocalBackend backend, ResumedState state) {
         session = new OnlineSession(host, backend, backend.context(), request, receiver, state);
-        session.closeWithPlugin(
-                () -> backend.end(new Refusal(Reason.SHUTTING_DOWN, "the plugin was stopped")));
+        session.closeWithPlugin(backend::end);
         return session;
     }
 

@@ -39,6 +39,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -684,8 +685,10 @@ final class OnlineSession
     /**
      * Runs {@code ending} on any thread if the receiver's plugin stops and leaves the session open.
      */
-    void closeWithPlugin(Registration ending) {
-        tracking = PluginResources.of(receiver).track(Runnable::run, ending);
+    void closeWithPlugin(Consumer<Refusal> ending) {
+        Registration end =
+                () -> ending.accept(new Refusal(Reason.SHUTTING_DOWN, "the plugin was stopped"));
+        tracking = PluginResources.of(receiver).track(Runnable::run, end);
     }
 
     /** Called in place of closing if the event loop has terminated. */

@@ -6,6 +6,8 @@ import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.message.BatchWalk;
 import io.mortise.kernel.delivery.read.LogReader;
+import io.mortise.kernel.runtime.PluginResources;
+import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.Visibility;
@@ -21,6 +23,7 @@ import java.util.concurrent.Executor;
  */
 final class RangeReader implements Records.Reader {
     private final Partition partition;
+    private final Executor loop;
     private final Clock clock;
     private final LogReader log;
     private final BatchWalk walk = new BatchWalk();
@@ -30,10 +33,12 @@ final class RangeReader implements Records.Reader {
     /** Batches that were loaded from disk and not completely consumed, or null. */
     private @Nullable FetchedBatches kept;
 
+    private Registration tracking = PluginResources.UNTRACKED;
     private boolean closed;
 
     RangeReader(DeliveryServices services, Partition partition, Executor loop) {
         this.partition = partition;
+        this.loop = loop;
         this.clock = services.clock();
         this.log =
                 new LogReader(new LoopTurn(loop, services.buffers()), services.scheduler(), true);
@@ -44,6 +49,7 @@ final class RangeReader implements Records.Reader {
     public void read(long offset, int maxBytes, Records.Visitor visitor) {
         FetchedBatches earlier = kept;
         if (earlier != null && offset >= earlier.baseOffset() && offset < earlier.nextOffset()) {
+            tracking.close();
             kept = null;
             show(earlier, offset, visitor, true);
             return;
@@ -85,6 +91,7 @@ final class RangeReader implements Records.Reader {
             if (keepRest && !closed && next < batches.nextOffset()) {
                 forget();
                 kept = batches;
+                tracking = PluginResources.of(visitor).track(loop, this::close);
             } else {
                 batches.close();
             }
@@ -94,6 +101,7 @@ final class RangeReader implements Records.Reader {
 
     private void forget() {
         if (kept != null) {
+            tracking.close();
             kept.close();
             kept = null;
         }

@@ -19,6 +19,11 @@
 
     <dependencies>
         <dependency>
+            <groupId>io.mortise</groupId>
+            <artifactId>mortise-spi</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
             <scope>provided</scope>

@@ -71,6 +71,12 @@ final class ArchitectureTest {
                             ::contains,
                     "reads the operator's file and needs an event loop before any client connects",
                     "io.mortise.protocol.amqp.management.DefinitionsFile"::equals,
+                    "reads the PEM file that a client library would open (ADR 89)",
+                    Set.of(
+                                    "io.mortise.drivers.DriverCertificates",
+                                    "io.mortise.connector.kafka.PemStores",
+                                    "io.mortise.connector.pulsar.TrustFile")
+                            ::contains,
                     "files are the other system",
                     in("io.mortise.connector.file").or(in("io.mortise.storage.directory")),
                     "reads conf/ and sets the signal handler before there is a broker",

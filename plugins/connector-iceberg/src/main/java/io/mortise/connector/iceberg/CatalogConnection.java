@@ -4,6 +4,7 @@ package io.mortise.connector.iceberg;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.drivers.DriverCertificates;
 import io.mortise.drivers.DriverCleanup;
 import io.mortise.lake.Clients;
 import io.mortise.spi.Reason;
@@ -120,6 +121,7 @@ final class CatalogConnection implements AutoCloseable {
 
     private Catalog jdbc(boolean createCatalogTables) {
         String url = settings.text(CatalogSettings.ADDRESS);
+        DriverCertificates.checkUrl(url);
         var driver = new Driver();
         DriverCleanup.deregisterJdbcDrivers(); // A driver registers itself when loaded.
         var pool =

@@ -2,11 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.connector.iceberg;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mortise.connector.jdbc.PostgresServer;
 import io.mortise.connector.s3.DuckDb;
 import io.mortise.connector.s3.MinioServer;
+import io.mortise.connector.testing.TlsCheck;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.SinkConnector;
 import io.mortise.spi.testing.connector.SinkConnectorTck;
+import io.mortise.spi.testing.connector.SinkHarness;
 import io.mortise.spi.testing.connector.ValueSample;
 
 import org.apache.iceberg.DataFile;
@@ -15,6 +20,7 @@ import org.apache.iceberg.catalog.TableIdentifier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.math.BigDecimal;
@@ -49,6 +55,22 @@ class IcebergSinkKitTest extends SinkConnectorTck {
             minio.close();
         } finally {
             postgres.close();
+        }
+    }
+
+    @Test
+    void commentedAuthorityOfTheCatalogIsRefused() throws Exception {
+        try (var tls = new TlsCheck(0)) {
+            Path commented = tls.commentedCertificate();
+            Map<String, String> settings = new HashMap<>(settings());
+            settings.put(
+                    "catalog.uri",
+                    postgres.url() + "?sslmode=verify-full&sslrootcert=" + commented);
+            try (var harness = new SinkHarness(connector(), "c", settings, "t")) {
+                assertThatThrownBy(harness::test)
+                        .isInstanceOf(RefusedException.class)
+                        .hasMessageContaining(commented + " has a commented-out PEM block");
+            }
         }
     }
 

@@ -95,6 +95,7 @@ final class Cluster {
                                 config.put("ssl." + name, value);
                             }
                         });
+        PemStores.removeCommentedBlocks(config);
         AnswerLimit.addTo(config);
         return config;
     }

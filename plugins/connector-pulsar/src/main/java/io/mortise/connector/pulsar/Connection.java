@@ -74,6 +74,9 @@ final class Connection {
             builder.authentication(AuthenticationFactory.token(settings.text("auth.token")));
         }
         if (settings.has("tls.trust.certs")) {
+            if (settings.text("service.url").startsWith("pulsar+ssl:")) {
+                TrustFile.refuseCommentedBlocks(settings.text("tls.trust.certs"));
+            }
             builder.tlsTrustCertsFilePath(settings.text("tls.trust.certs"));
         }
         try {

@@ -10,6 +10,7 @@ import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.mortise.connector.debezium.client.Database;
 import io.mortise.connector.debezium.client.JournalSchemaHistory;
 import io.mortise.connector.debezium.columns.ColumnModes;
+import io.mortise.drivers.DriverCertificates;
 import io.mortise.spi.connector.Setting;
 import io.mortise.spi.connector.SettingFault;
 import io.mortise.spi.connector.Settings;
@@ -250,6 +251,25 @@ public final class SourceSettings {
             }
         }
         return faults;
+    }
+
+    /** Throws if the JDBC driver would read a commented-out PEM block. */
+    public static void checkCertificates(Database database, Settings settings) {
+        Map<String, String> properties = new HashMap<>();
+        for (String prefix : List.of("database.", "driver.")) {
+            settings.below(prefix)
+                    .forEach(
+                            (name, value) -> {
+                                if (!value.isEmpty()) {
+                                    properties.put(name, value);
+                                }
+                            });
+        }
+        if (database == Database.POSTGRESQL) {
+            DriverCertificates.checkPostgres(properties);
+        } else if (database == Database.MARIADB) {
+            DriverCertificates.checkMariaDb(properties);
+        }
     }
 
     /** Returns the configuration to pass to Debezium. */

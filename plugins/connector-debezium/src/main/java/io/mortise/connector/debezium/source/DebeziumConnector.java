@@ -55,6 +55,7 @@ public final class DebeziumConnector implements SourceConnector {
 
     @Override
     public void test(TaskContext context) throws Exception {
+        SourceSettings.checkCertificates(database, context.settings());
         ClassLoader loader = drivers.loader(database);
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();

@@ -94,6 +94,7 @@ final class DebeziumTask implements SourceTask {
                     }
                     keep(OffsetText.of(OffsetText.parse(partition)), position);
                 });
+        SourceSettings.checkCertificates(database, context.settings());
         loader = drivers.loader(database);
         Map<String, String> settings =
                 SourceSettings.forDebezium(database, context.connector(), context.settings());

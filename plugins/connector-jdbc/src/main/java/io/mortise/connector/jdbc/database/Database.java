@@ -5,6 +5,7 @@ package io.mortise.connector.jdbc.database;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mortise.connector.jdbc.driver.Drivers;
+import io.mortise.drivers.DriverCertificates;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.RetriableException;
@@ -72,6 +73,7 @@ public final class Database implements AutoCloseable {
     private static Connection connect(
             Drivers.Lease lease, Dialect dialect, String url, String user, String password)
             throws SQLException {
+        DriverCertificates.checkUrl(url);
         Properties properties = new Properties();
         if (!user.isEmpty()) {
             properties.setProperty("user", user);

@@ -58,6 +58,12 @@ public final class TlsCheck implements AutoCloseable {
         return folder.resolve("cert");
     }
 
+    /** Returns a copy of the certificate's file with a comment sign before its BEGIN line. */
+    public Path commentedCertificate() throws IOException {
+        return Files.writeString(
+                folder.resolve("commented"), "#" + Files.readString(certificate()));
+    }
+
     /** Returns the PEM file of the private key, for servers that negotiate TLS themselves. */
     public Path key() {
         return folder.resolve("key");

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** The requests of Ansible, Telegraf and the Nagios checks, and the fields that they read. */
 class ToolRequestsTest {
@@ -77,6 +78,74 @@ class ToolRequestsTest {
         assertThat(api.get(node + "?memory=true").has("memory")).isTrue();
         api.expect(404, "GET", "nodes/mortise@99/memory", "");
         assertThat(api.get("federation-links")).isEmpty();
+    }
+
+    /** Telegraf drops a whole response if one field has another type, even 1.0 in place of 1. */
+    @Test
+    void fieldsHaveTheTypesThatTelegrafDecodes() throws Exception {
+        try (Connection connection = broker.connect();
+                Channel channel = connection.createChannel()) {
+            channel.confirmSelect();
+            channel.exchangeDeclare("typed", "fanout");
+            channel.queueDeclare("typed", true, false, false, null);
+            channel.queueBind("typed", "typed", "");
+            channel.basicPublish("typed", "", null, new byte[1]);
+            channel.waitForConfirmsOrDie(60_000);
+        }
+        String counts = "messages messages_ready messages_unacknowledged";
+        JsonNode overview = api.get("overview");
+        assertFields(overview.path("queue_totals"), JsonNode::isIntegralNumber, counts);
+        assertFields(
+                overview.path("object_totals"),
+                JsonNode::isIntegralNumber,
+                "channels connections consumers exchanges queues");
+        assertCounters(overview, "ack deliver deliver_get publish return_unroutable");
+
+        JsonNode node = listed("nodes", overview.path("node").asText());
+        assertFields(node, JsonNode::isBoolean, "running mem_alarm disk_free_alarm");
+        assertFields(
+                node,
+                JsonNode::isIntegralNumber,
+                "disk_free disk_free_limit fd_total fd_used mem_limit mem_used proc_total proc_used"
+                        + " run_queue sockets_total sockets_used uptime gc_num");
+
+        JsonNode queue = listed("queues", "typed");
+        assertFields(queue, JsonNode::isTextual, "node vhost type");
+        assertFields(queue, JsonNode::isBoolean, "durable auto_delete");
+        assertFields(
+                queue,
+                JsonNode::isIntegralNumber,
+                counts
+                        + " consumers message_bytes message_bytes_ready"
+                        + " message_bytes_unacknowledged message_bytes_persistent");
+        assertCounters(queue, "ack deliver deliver_get publish redeliver");
+
+        JsonNode exchange = listed("exchanges", "typed");
+        assertFields(exchange, JsonNode::isTextual, "vhost type");
+        assertFields(exchange, JsonNode::isBoolean, "internal durable auto_delete");
+        assertCounters(exchange, "publish_in publish_out");
+    }
+
+    private static JsonNode listed(String path, String name) throws Exception {
+        return api.get(path)
+                .valueStream()
+                .filter(row -> row.path("name").asText().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void assertCounters(JsonNode row, String names) {
+        JsonNode stats = row.path("message_stats");
+        assertFields(stats, JsonNode::isIntegralNumber, names);
+        for (String name : names.split(" ")) {
+            assertFields(stats.path(name + "_details"), JsonNode::isNumber, "rate");
+        }
+    }
+
+    private static void assertFields(JsonNode row, Predicate<JsonNode> hasType, String names) {
+        assertThat(names.split(" "))
+                .as("fields of %s", row)
+                .allMatch(name -> hasType.test(row.path(name)));
     }
 
     @Test

@@ -93,7 +93,7 @@ public final class Memberships {
 
     /** Like {@link #find}, and marks the membership for {@link #eachExternal}. */
     @Nullable Membership use(Principal user) {
-        Entry entry = index.get(user);
+        Entry entry = index.isEmpty() ? null : index.get(user); // Saves the hash of each request.
         if (entry == null) {
             return null;
         }

@@ -20,6 +20,10 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -191,6 +195,25 @@ class WireTest {
         await(() -> broker.topics().partition("t", 0).watches() == 1);
         client.close();
         await(() -> broker.topics().partition("t", 0).watches() == 0);
+    }
+
+    @Test
+    void onlyTheFirstFetchThatOmitsAListedPartitionEndsEarly() throws Exception {
+        client.call(metadata("t"), (short) 12, new MetadataResponseData());
+        var second = new ListOffsetsPartition().setPartitionIndex(1).setTimestamp(-2);
+        var topic = new ListOffsetsTopic().setName("t").setPartitions(List.of(second));
+        client.call(
+                new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic)),
+                (short) 2,
+                new ListOffsetsResponseData());
+        FetchRequestData endless = fetch(0, 0).setMaxWaitMs(Integer.MAX_VALUE);
+
+        assertThat(fetchError(endless)).isEqualTo(Errors.NONE);
+
+        client.send(WireClient.request(endless, (short) 12));
+        await(() -> broker.topics().partition("t", 0).watches() == 1);
+        Thread.sleep(100);
+        assertThat(broker.topics().partition("t", 0).watches()).isOne();
     }
 
     private static void await(java.util.function.BooleanSupplier condition) throws Exception {

@@ -78,6 +78,7 @@ public final class GroupCoordinators implements AutoCloseable {
         }
         if (!closed && starting.putIfAbsent(tenant, new CompletableFuture<>()) == null) {
             context.scheduler().execute(() -> start(tenant));
+            context.scheduler().execute(LogPartitionWriter::loadMetrics); // On another core.
         }
         return null;
     }

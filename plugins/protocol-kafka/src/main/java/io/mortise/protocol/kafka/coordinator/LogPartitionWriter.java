@@ -17,6 +17,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
 
@@ -46,6 +47,11 @@ final class LogPartitionWriter implements PartitionWriter {
      * cache that outlives this plugin.
      */
     private final Map<Listener, Registration> listeners = new ConcurrentHashMap<>();
+
+    /** Starts the JVM's MBean server, the slowest step in the start of the first coordinator. */
+    static void loadMetrics() {
+        var _ = KafkaYammerMetrics.defaultRegistry();
+    }
 
     LogPartitionWriter(CoordinatorLog log) {
         this.log = log;

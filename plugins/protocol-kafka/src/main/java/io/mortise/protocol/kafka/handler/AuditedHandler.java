@@ -11,7 +11,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -21,11 +20,12 @@ import java.util.concurrent.CompletionStage;
  */
 record AuditedHandler<Q extends ApiMessage>(Audit audit, RequestHandler<Q> handler)
         implements RequestHandler<Q> {
-    private static final Set<Errors> DENIED =
-            Set.of(
-                    Errors.TOPIC_AUTHORIZATION_FAILED,
-                    Errors.GROUP_AUTHORIZATION_FAILED,
-                    Errors.CLUSTER_AUTHORIZATION_FAILED);
+    /** A constant set would load all of Kafka's exception classes when the broker starts. */
+    private static boolean isDenied(Errors error) {
+        return error == Errors.TOPIC_AUTHORIZATION_FAILED
+                || error == Errors.GROUP_AUTHORIZATION_FAILED
+                || error == Errors.CLUSTER_AUTHORIZATION_FAILED;
+    }
 
     @Override
     public void handle(Request<Q> request) {
@@ -40,7 +40,7 @@ record AuditedHandler<Q extends ApiMessage>(Audit audit, RequestHandler<Q> handl
         String action = ApiKeys.forId(asked.apiKey()).name;
         return CompletableFuture.allOf(
                 AdminOutcome.of(asked, answer).stream()
-                        .filter(it -> it.error() == Errors.NONE || DENIED.contains(it.error()))
+                        .filter(it -> it.error() == Errors.NONE || isDenied(it.error()))
                         .map(
                                 it ->
                                         new Audit.Change(

@@ -6,6 +6,7 @@ package io.mortise.protocol.kafka.handler;
 import io.mortise.protocol.kafka.codec.RecordSlices;
 import io.mortise.protocol.kafka.mapping.EmptyBatches;
 import io.mortise.protocol.kafka.mapping.RefusalErrors;
+import io.mortise.protocol.kafka.session.ClientInfo;
 import io.mortise.protocol.kafka.session.EmptyRanges;
 import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
@@ -64,6 +65,9 @@ final class FetchOperation {
 
     /** Enough for a block that is cached. */
     private static final int MIN_COLD_WAIT_MILLIS = 50;
+
+    /** The time that a starting consumer gets to read the offsets of its other partitions. */
+    private static final int STARTING_WAIT_MILLIS = 10;
 
     private final Services services;
     private final Request<FetchRequestData> request;
@@ -404,8 +408,7 @@ final class FetchOperation {
 
     private void waitForMore() {
         if (deadline == null) {
-            long millis =
-                    Math.max(request.message().maxWaitMs(), awaitsCold ? MIN_COLD_WAIT_MILLIS : 0);
+            long millis = Math.max(maxWaitMillis(), awaitsCold ? MIN_COLD_WAIT_MILLIS : 0);
             if (mayBeKafkaGo()) {
                 // It rounds its wait down, and reconnects if a response without records comes
                 // early while it is behind the high watermark.
@@ -414,6 +417,21 @@ final class FetchOperation {
             deadline = connection.loop().schedule(this::endWait, millis, TimeUnit.MILLISECONDS);
         }
         targets.await(connection.loop(), this::readAgain);
+    }
+
+    /**
+     * librdkafka fetches as soon as it knows one partition's offset. A long wait for that partition
+     * would hold back the records of the others, whose offsets it has just listed.
+     */
+    private int maxWaitMillis() {
+        int asked = request.message().maxWaitMs();
+        ClientInfo.Listed listed = connection.notes().takeListed();
+        boolean starting =
+                listed != null
+                        && request.message().minBytes() <= 1
+                        && !mayBeKafkaGo()
+                        && targets.omits(listed);
+        return starting ? Math.min(asked, STARTING_WAIT_MILLIS) : asked;
     }
 
     private void endWait() {

@@ -122,6 +122,21 @@ final class FetchTargets implements ClientInfo.Fetched {
         slots.forEach(FetchSlot::releaseRecords);
     }
 
+    /** Returns true if this partition is not fetched, but another one of its topic is. */
+    boolean omits(ClientInfo.Listed partition) {
+        boolean topicFetched = false;
+        for (FetchSlot slot : slots) {
+            Partition log = slot.readable();
+            if (log != null && log.topic().id().equals(partition.topic())) {
+                if (log.index() == partition.index()) {
+                    return false;
+                }
+                topicFetched = true;
+            }
+        }
+        return topicFetched;
+    }
+
     @Override
     public List<Source> sources() {
         Map<String, StringJoiner> byTopic = new TreeMap<>();

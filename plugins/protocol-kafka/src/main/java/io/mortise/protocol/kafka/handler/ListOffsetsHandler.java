@@ -57,6 +57,7 @@ public final class ListOffsetsHandler implements RequestHandler<ListOffsetsReque
                 } else if (lookup.partition() == null) {
                     answer.setErrorCode(lookup.error().code());
                 } else {
+                    request.connection().notes().listed(lookup.partition());
                     pending.incrementAndGet();
                     look(request, lookup.partition(), partition, answer, done);
                 }

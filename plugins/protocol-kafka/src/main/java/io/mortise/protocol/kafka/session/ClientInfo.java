@@ -2,8 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.kafka.session;
 
+import io.mortise.spi.TopicId;
+import io.mortise.spi.broker.Partition;
 import io.mortise.spi.protocol.ConnectedClient.Activity;
 import io.mortise.spi.protocol.ConnectedClient.Source;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,13 +15,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Information from a client's requests, kept for the administration API. Stores at most one
- * reference per request and does no work per message. Confined to the event loop.
+ * Information from a client's requests, kept for its later requests and the administration API.
+ * Stores at most one reference per request and does no work per message. Confined to the event
+ * loop.
  */
 public final class ClientInfo {
     private String software = "";
     private String group = "";
     private Fetched fetched = List::of;
+    private @Nullable Listed listed;
+
+    /** A partition whose offset the client has looked up. */
+    public record Listed(TopicId topic, int index) {}
 
     /** The targets of a fetch request. */
     public interface Fetched {
@@ -38,6 +47,18 @@ public final class ClientInfo {
     /** Records the targets of the client's latest fetch. */
     public void fetches(Fetched targets) {
         fetched = targets;
+    }
+
+    /** Records the partition of the client's latest offset lookup. */
+    public void listed(Partition partition) {
+        listed = new Listed(partition.topic().id(), partition.index());
+    }
+
+    /** Returns the latest partition that was listed since the previous call, or null. */
+    public @Nullable Listed takeListed() {
+        Listed taken = listed;
+        listed = null;
+        return taken;
     }
 
     /**

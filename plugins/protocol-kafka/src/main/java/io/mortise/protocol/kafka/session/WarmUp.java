@@ -59,6 +59,7 @@ public final class WarmUp {
         }
         connection.stall();
         if (begun.compareAndSet(false, true)) {
+            scheduler.execute(Errors::values); // On another core, while the messages load.
             scheduler.execute(this::run);
         }
         done.whenCompleteAsync((nothing, failure) -> connection.resume(), connection.loop());

@@ -46,6 +46,31 @@ public final class PemText {
     }
 
     /**
+     * Returns true if a block is commented out in another way than by {@code #} before each of its
+     * lines. Libraries that read PEM themselves may still use such a block.
+     */
+    public static boolean hasPartlyCommentedBlock(String pem) {
+        var rest = new StringBuilder();
+        int blockStart = -1;
+        for (String line : pem.lines().toList()) {
+            if (!line.stripLeading().startsWith("#")) {
+                blockStart = -1;
+            } else if (line.contains("-BEGIN ")) {
+                blockStart =
+                        line.stripTrailing().endsWith("-") && !line.contains("-END ")
+                                ? rest.length()
+                                : -1;
+            } else if (line.contains("-END ") && blockStart >= 0) {
+                rest.setLength(blockStart);
+                blockStart = -1;
+                continue;
+            }
+            rest.append(line).append('\n');
+        }
+        return withoutCommentedBlocks(rest.toString()).length() < rest.length();
+    }
+
+    /**
      * Returns true if the text has blocks that are all commented out, or nothing but blank lines
      * and {@code #} comments.
      */

@@ -29,6 +29,16 @@ class PemTextTest {
     }
 
     @Test
+    void aBlockIsPartlyCommentedUnlessEachLineIs() {
+        String whole = OLD.replaceAll("(?m)^", "# ");
+        assertThat(PemText.hasPartlyCommentedBlock(whole + NEW + whole)).isFalse();
+        for (String partly :
+                List.of("#" + OLD, "#" + OLD.replace("\n", " "), whole.replace("# T0xE", "T0xE"))) {
+            assertThat(PemText.hasPartlyCommentedBlock(whole + partly + "\n" + whole)).isTrue();
+        }
+    }
+
+    @Test
     void keepsEverythingElse() {
         for (String text :
                 List.of(

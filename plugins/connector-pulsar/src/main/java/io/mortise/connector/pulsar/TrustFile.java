@@ -26,7 +26,7 @@ final class TrustFile {
         } catch (IOException | InvalidPathException e) {
             return; // The client reports a file that it cannot read.
         }
-        if (!PemText.withoutCommentedBlocks(pem).equals(pem)) {
+        if (PemText.hasPartlyCommentedBlock(pem)) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     "tls.trust.certs: "

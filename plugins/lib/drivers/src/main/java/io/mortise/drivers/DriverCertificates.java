@@ -76,7 +76,7 @@ public final class DriverCertificates {
     private static void check(String property, String fileOrText) {
         boolean inline = fileOrText.contains("-BEGIN ");
         String pem = inline ? fileOrText : read(fileOrText.replaceFirst("^file:", ""));
-        if (!PemText.withoutCommentedBlocks(pem).equals(pem)) {
+        if (PemText.hasPartlyCommentedBlock(pem)) {
             throw new RefusedException(
                     Reason.INVALID_CONFIG,
                     property

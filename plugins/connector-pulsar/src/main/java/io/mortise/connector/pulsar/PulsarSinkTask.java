@@ -95,7 +95,10 @@ final class PulsarSinkTask implements SinkTask {
         largestTakenBytes = 0;
         names =
                 settings.flag("deduplication")
-                        ? new ProducerNames(context.qualifiedName(), context.journal("producers"))
+                        ? new ProducerNames(
+                                context.qualifiedName(),
+                                context.journal("producers"),
+                                context.journal("topics"))
                         : null;
         if (!partitions.isEmpty()) {
             Connection.reach(client, target(partitions.getFirst().topic()));
@@ -111,7 +114,11 @@ final class PulsarSinkTask implements SinkTask {
         String name = "";
         if (names != null) {
             var partition = new SinkPartition(record.topic(), record.partition());
-            name = names.of(record, context.logBranch(partition, record.offset()));
+            name =
+                    names.of(
+                            record,
+                            context.qualifiedTopic(record.topic()),
+                            context.logBranch(partition, record.offset()));
         }
         return new Route(record.origin(), record.partition(), name);
     }

@@ -73,11 +73,13 @@ final class KeyReader {
      * @throws IOException if the text is not a key set
      */
     static KeySet read(String text, boolean local) throws IOException {
-        if (PemText.isWithdrawn(text) && (local || !text.isBlank())) {
+        // Some issuers repeat their keys as PEM in further members of a JWKS.
+        boolean isJwks = text.stripLeading().startsWith("{") && text.contains("\"kty\"");
+        if (!isJwks && PemText.isWithdrawn(text) && (local || !text.isBlank())) {
             return new KeySet(List.of(), List.of());
         }
         try {
-            return text.contains("-----BEGIN ")
+            return !isJwks && text.contains("-----BEGIN ")
                     ? pem(PemText.withoutCommentedBlocks(text))
                     : jwks(text, local);
         } catch (ParseException | IllegalArgumentException malformed) {
@@ -87,6 +89,9 @@ final class KeyReader {
 
     private static KeySet jwks(String text, boolean secrets) throws ParseException {
         Map<String, Object> set = JSONObjectUtils.parse(text);
+        if (set != null && set.containsKey("keys") && set.get("keys") == null) {
+            return new KeySet(List.of(), List.of()); // Go encodes an empty slice as null
+        }
         if (set == null || !(set.get("keys") instanceof List<?> members)) {
             throw new ParseException("it has no list 'keys'", 0);
         }

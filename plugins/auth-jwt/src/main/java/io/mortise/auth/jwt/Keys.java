@@ -9,7 +9,7 @@ interface Keys {
     /** Returns true if one of the keys verifies the token's signature. */
     boolean verify(SignedJWT token);
 
-    /** Returns true if the last attempt to load the keys failed. Does not block. */
+    /** Returns true if the last attempt to load the keys failed or is overdue. Does not block. */
     default boolean isStale() {
         return false;
     }

@@ -33,13 +33,17 @@ final class KeysAtUrl implements Keys {
      */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** The timeouts apply to each read, so a server that sends slowly can prolong a load. */
+    private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final URL url;
     private final boolean local;
     private final Clock clock;
     private final DefaultResourceRetriever retriever =
             new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, MAX_BYTES);
     private volatile Reading last = new Reading(0, List.of());
-    private long lastTryNanos;
+    private volatile long lastTryNanos;
+    private volatile boolean loading;
     private volatile boolean away;
     private List<String> loggedFaults = List.of();
 
@@ -74,7 +78,7 @@ final class KeysAtUrl implements Keys {
 
     @Override
     public boolean isStale() {
-        return away;
+        return away || (loading && clock.nanoTime() - lastTryNanos >= OVERDUE_NANOS);
     }
 
     @Override
@@ -115,9 +119,18 @@ final class KeysAtUrl implements Keys {
         }
     }
 
-    private synchronized KeyReader.KeySet read() throws IOException {
+    private String load() throws IOException {
         lastTryNanos = clock.nanoTime();
-        KeyReader.KeySet set = KeyReader.read(retriever.retrieveResource(url).getContent(), local);
+        loading = true;
+        try {
+            return retriever.retrieveResource(url).getContent();
+        } finally {
+            loading = false;
+        }
+    }
+
+    private synchronized KeyReader.KeySet read() throws IOException {
+        KeyReader.KeySet set = KeyReader.read(load(), local);
         if (!set.faults().isEmpty() && !set.faults().equals(loggedFaults)) {
             LOG.warn(
                     "Skipping {} keys of {} that cannot be parsed; the first: {}",

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -26,6 +27,7 @@ class KeysAtUrlTest {
     private final World world = new World();
     private HttpServer server;
     private volatile String served = "";
+    private volatile Runnable beforeResponse = () -> {};
     private volatile int status = 200;
     private final AtomicInteger requests = new AtomicInteger();
 
@@ -36,6 +38,7 @@ class KeysAtUrlTest {
                 "/keys",
                 exchange -> {
                     requests.incrementAndGet();
+                    beforeResponse.run();
                     byte[] body = served.getBytes(StandardCharsets.UTF_8);
                     exchange.sendResponseHeaders(status, body.length);
                     exchange.getResponseBody().write(body);
@@ -132,6 +135,9 @@ class KeysAtUrlTest {
         for (String next :
                 List.of(
                         "{\"keys\":[]}",
+                        "{\"keys\":null}",
+                        "{\"keys\":[%s],\"pem\":\"%s\"}"
+                                .formatted(fresh.jwk(), old.pem().replaceAll("\\R", "\\\\n")),
                         "{\"keys\":[" + unusable + "]}",
                         "{\"keys\":[" + unusable + "," + fresh.jwk() + "]}",
                         commented,
@@ -159,6 +165,24 @@ class KeysAtUrlTest {
             assertThat(((RefreshedKeys) plugin).hasStaleKeys()).as(answer).isTrue();
             assertThat(takes(plugin, issuer)).isTrue();
         }
+    }
+
+    @Test
+    void keysAreStaleWhileAResponseIsOverdue() throws Exception {
+        served = Issuer.of("a", "ES256").pem();
+        var plugin = (RefreshedKeys) open();
+        refreshWith(served);
+        List<Boolean> stale = new CopyOnWriteArrayList<>();
+        beforeResponse =
+                () -> {
+                    stale.add(plugin.hasStaleKeys());
+                    world.clock.advanceNanos(TimeUnit.SECONDS.toNanos(30));
+                    stale.add(plugin.hasStaleKeys());
+                };
+        world.clock.advanceNanos(TimeUnit.SECONDS.toNanos(10));
+        assertThat(takes((Authenticator) plugin, Issuer.of("unknown", "ES256"))).isFalse();
+        assertThat(stale).containsExactly(false, true);
+        assertThat(plugin.hasStaleKeys()).isFalse();
     }
 
     private void refreshWith(String text) {

@@ -181,6 +181,7 @@ class ShippedUpgradesTest {
             before.exchangeBind("passing", "lasting", "key");
             before.queueBind("durable", "passing", "");
             before.queueBind(before.queueDeclare().getQueue(), "lasting", "exclusive");
+            before.queueDeclare("replies", false, true, false, null);
 
             upgradeAmqp(broker);
             assertRouted(broker, 1);
@@ -203,8 +204,9 @@ class ShippedUpgradesTest {
         for (String key : List.of("key", "unbound", "exclusive")) {
             channel.basicPublish("lasting", key, true, null, new byte[1]);
         }
+        channel.basicPublish("", "replies", true, null, new byte[1]);
         channel.waitForConfirmsOrDie();
-        assertThat(returned).containsExactly("unbound", "exclusive");
+        assertThat(returned).containsExactly("unbound", "exclusive", "replies");
         assertThat(channel.messageCount("transient")).isEqualTo(messages);
         assertThat(channel.messageCount("durable")).isEqualTo(messages);
         channel.exchangeDeclare("passing", "fanout", false);

@@ -587,7 +587,23 @@ public final class VirtualHost {
         if (exchange.equals(Exchange.DEFAULT) && !declared.containsKey(routingKey)) {
             queue(routingKey); // registers a queue from before this start
         }
-        return table.route(exchange, routingKey, more, properties);
+        Route route = table.route(exchange, routingKey, more, properties);
+        if (exchange.equals(Exchange.DEFAULT)) {
+            for (String queue : route.queues()) {
+                if (wasDeletedElsewhere(queue)) {
+                    route = route.without(queue);
+                }
+            }
+        }
+        return route;
+    }
+
+    /**
+     * Returns true if only the name of a queue is left in the routing table, as when the plugin's
+     * other version deleted it during an upgrade. A queue with bindings may await its recovery.
+     */
+    private boolean wasDeletedElsewhere(String queue) {
+        return queue(queue) == null && ledHere(queue) && table.bindingCount(queue) == 0;
     }
 
     /**

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.protocol.amqp.routing;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -18,4 +19,19 @@ public record Route(
         Set<String> queues, Set<String> byFilter, Set<String> delayed, List<String> remembering) {
     /** The route of a message that reaches no queue. */
     public static final Route NOWHERE = new Route(Set.of(), Set.of(), Set.of(), List.of());
+
+    /** Returns a copy of this route that does not reach a queue. */
+    public Route without(String queue) {
+        return new Route(
+                without(queues, queue),
+                without(byFilter, queue),
+                without(delayed, queue),
+                remembering);
+    }
+
+    private static Set<String> without(Set<String> names, String name) {
+        Set<String> rest = new LinkedHashSet<>(names);
+        rest.remove(name);
+        return rest;
+    }
 }

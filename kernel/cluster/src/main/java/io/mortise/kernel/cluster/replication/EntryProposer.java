@@ -44,7 +44,7 @@ public final class EntryProposer implements Runnable {
     private static final long MAX_WAIT_NANOS = 8_000_000;
 
     /** The interval between the entries of a stream, as a multiple of the time of a commit. */
-    private static final int COMMITS_PER_INTERVAL = 4;
+    private static final int COMMITS_PER_INTERVAL = 3;
 
     private static final long MAX_INTERVAL_NANOS = 12_000_000;
 
@@ -103,8 +103,9 @@ public final class EntryProposer implements Runnable {
         this.replicas = replicas;
         this.options = options;
         this.clock = clock;
+        // With fast commits, the entries of a stream have one message each.
         this.delay =
-                new BatchingDelay(clock, MAX_INTERVAL_NANOS, 1, MIN_STREAM_MESSAGES_PER_SECOND);
+                new BatchingDelay(clock, MAX_INTERVAL_NANOS, 1, MIN_STREAM_MESSAGES_PER_SECOND, 1);
         this.term = term;
         this.orderStamp = orderStamp;
         this.onFailure = onFailure;

@@ -51,6 +51,7 @@ public final class EngineWriter implements Runnable {
 
     private static final long REPLICA_ROUND_NANOS = 100_000_000;
     private static final long REPLICA_POLL_NANOS = 5_000_000;
+    private static final long REPLICA_SLOW_POLL_NANOS = 25_000_000;
     private static final long REPLICA_ROUND_BYTES = 4 << 20;
 
     private final String engineName;
@@ -288,13 +289,16 @@ public final class EngineWriter implements Runnable {
     private void awaitReplicaRound() {
         long deadline = clock.nanoTime() + REPLICA_ROUND_NANOS;
         long enough = Math.min(REPLICA_ROUND_BYTES, unwrittenBound / 4);
+        long pollNanos = REPLICA_POLL_NANOS;
         while (dirty.get() != null
                 && unwrittenBytes.get() < enough
                 && !memory.isExhausted()
                 && detachments.isEmpty()
                 && !stopped
                 && deadline - clock.nanoTime() > 0) {
-            LockSupport.parkNanos(this, REPLICA_POLL_NANOS);
+            LockSupport.parkNanos(this, pollNanos);
+            boolean trickle = unwrittenBytes.get() < enough / 64;
+            pollNanos = trickle ? REPLICA_SLOW_POLL_NANOS : REPLICA_POLL_NANOS;
         }
     }
 

@@ -303,6 +303,27 @@ class PluginLifecycleTest {
     }
 
     @Test
+    void aNestedJarThatWasCutOffIsUnpackedAgain() throws Exception {
+        byte[] library = EchoBundles.echo("library", "1.0.0").bytes();
+        broker.install(
+                EchoBundles.echo("echo", "1.0.0")
+                        .file("lib/nested.jar", library)
+                        .header("Bundle-ClassPath", ".,lib/nested.jar"));
+        Files.write(nestedJar(), Arrays.copyOf(library, library.length / 2));
+
+        broker.close();
+        broker = new HostHarness(data);
+
+        assertThat(nestedJar()).hasBinaryContent(library);
+    }
+
+    private Path nestedJar() throws IOException {
+        try (Stream<Path> cached = Files.walk(data.resolve("bundle-cache"))) {
+            return cached.filter(it -> it.endsWith("nested.jar")).findFirst().orElseThrow();
+        }
+    }
+
+    @Test
     void anUpgradeAtRestartIsRefusedIfItCouldNotBeLoaded() throws Exception {
         broker.install(EchoBundles.echo("echo", "1.0.0").upgrade("restart"));
         byte[] whole = EchoBundles.echo("echo", "2.0.0").bytes();

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipFile;
 
 /**
  * The OSGi framework that holds the plugins' bundles. It starts when the first bundle is needed.
@@ -44,6 +45,7 @@ final class OsgiFramework implements AutoCloseable {
     private static final String CLOSED = "cache-of-";
 
     private static final String DIRECTORY = "plugins";
+    private static final String CACHE = "bundle-cache";
 
     private final DiskFileLayer data;
     private final SystemExports exports;
@@ -153,7 +155,9 @@ final class OsgiFramework implements AutoCloseable {
         try {
             framework.stop();
             framework.waitForStop(TimeUnit.SECONDS.toMillis(REFRESH_SECONDS));
-            data.open(closedMark(), OpenMode.WRITE).close();
+            if (hasOnlyWholeJars(CACHE)) {
+                data.open(closedMark(), OpenMode.WRITE).close();
+            }
         } catch (BundleException | IOException failed) {
             throw new IllegalStateException("the plugin framework did not stop", failed);
         } catch (InterruptedException interrupted) {
@@ -162,12 +166,29 @@ final class OsgiFramework implements AutoCloseable {
         framework = null;
     }
 
+    /** On a full disk, Felix leaves a nested jar cut off, and never unpacks it again. */
+    private boolean hasOnlyWholeJars(String path) throws IOException {
+        if (path.endsWith(".jar")) {
+            try (var _ = new ZipFile(data.root().resolve(path).toString())) {
+                return true;
+            } catch (IOException _) {
+                return false;
+            }
+        }
+        for (String name : data.list(path)) {
+            if (!hasOnlyWholeJars(path + "/" + name)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private synchronized Framework framework() {
         return Objects.requireNonNull(framework, "the plugin framework is not running");
     }
 
     private Framework boot() throws IOException {
-        Path cache = data.root().resolve("bundle-cache");
+        Path cache = data.root().resolve(CACHE);
         Map<String, String> settings = new HashMap<>();
         settings.put(Constants.FRAMEWORK_STORAGE, cache.toString());
         settings.put(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, exports.header());

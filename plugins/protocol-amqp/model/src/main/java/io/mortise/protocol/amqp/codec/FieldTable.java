@@ -117,6 +117,25 @@ public final class FieldTable {
         return new FieldTable(Arrays.copyOf(out.array(), out.readableBytes()));
     }
 
+    /** Returns a table with the same fields in the order of their names. */
+    public FieldTable sorted() {
+        if (isEmpty()) {
+            return this;
+        }
+        List<Map.Entry<String, ByteBuf>> fields = new ArrayList<>();
+        ByteBuf in = Unpooled.wrappedBuffer(bytes);
+        while (in.isReadable()) {
+            int start = in.readerIndex();
+            String name = text(in, in.readUnsignedByte());
+            skipValue(in, 0);
+            fields.add(Map.entry(name, in.slice(start, in.readerIndex() - start)));
+        }
+        fields.sort(Map.Entry.comparingByKey());
+        ByteBuf out = Unpooled.wrappedBuffer(new byte[bytes.length]).clear();
+        fields.forEach(field -> out.writeBytes(field.getValue()));
+        return new FieldTable(out.array());
+    }
+
     /** Returns a table with a field, encoded as by {@link #of}, that replaces any of that name. */
     public FieldTable with(String name, Object value) {
         byte[] rest = without(name).bytes;

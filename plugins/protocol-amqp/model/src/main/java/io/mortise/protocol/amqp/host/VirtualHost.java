@@ -523,7 +523,7 @@ public final class VirtualHost {
                 () ->
                         isForOtherNode(binding)
                                 ? CompletableFuture.failedFuture(notLedHere(binding.destination()))
-                                : cleanUp(table.unbind(binding), executor));
+                                : cleanUp(table.unbindInAnyOrder(binding), executor));
     }
 
     /** Returns true if the source and destination, and therefore the binding, are durable. */

@@ -37,6 +37,11 @@ public record Binding(
                 };
     }
 
+    /** Returns this binding with its arguments in the order of their names. */
+    Binding sorted() {
+        return new Binding(source, toQueue, destination, routingKey, arguments.sorted());
+    }
+
     private boolean isFilterPattern() {
         List<String> words = Words.of(routingKey);
         if (words.size() > MAX_WORDS

@@ -4,7 +4,9 @@ package io.mortise.protocol.amqp.routing;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 
 /** An exchange in the routing graph, with its incoming and outgoing bindings. */
@@ -20,6 +22,9 @@ final class Node {
 
     /** The subset of {@link #from} that leads to exchanges. */
     final Set<Binding> toExchanges = new LinkedHashSet<>(0);
+
+    /** The members of {@link #from} whose arguments are not sorted, by their sorted form. */
+    final Map<Binding, Set<Binding>> unsorted = new HashMap<>();
 
     final Set<Binding> to = new LinkedHashSet<>();
 

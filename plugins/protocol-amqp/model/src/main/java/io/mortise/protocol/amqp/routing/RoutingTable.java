@@ -317,6 +317,10 @@ public final class RoutingTable {
             }
             bindingCount++;
             source.matching.add(binding);
+            Binding sorted = binding.sorted();
+            if (!sorted.equals(binding)) {
+                source.unsorted.computeIfAbsent(sorted, _ -> HashSet.newHashSet(1)).add(binding);
+            }
             if (!binding.toQueue()) {
                 source.toExchanges.add(binding);
             }
@@ -335,6 +339,23 @@ public final class RoutingTable {
             Removed removed = new Removed();
             removeBinding(binding, removed);
             version = ++changes;
+            return removed;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Like {@link #unbind}, for any order of the arguments. Go's clients send a random one. */
+    public Removed unbindInAnyOrder(Binding binding) {
+        Binding sorted = binding.sorted();
+        lock.writeLock().lock();
+        try {
+            Removed removed = unbind(sorted);
+            Node source = exchanges.get(binding.source());
+            if (source != null) {
+                List.copyOf(source.unsorted.getOrDefault(sorted, Set.of()))
+                        .forEach(it -> removeBinding(it, removed));
+            }
             return removed;
         } finally {
             lock.writeLock().unlock();
@@ -427,6 +448,8 @@ public final class RoutingTable {
         removed.bindings().add(binding);
         bindingCount--;
         source.matching.remove(binding);
+        source.unsorted.computeIfPresent(
+                binding.sorted(), (_, all) -> all.remove(binding) && all.isEmpty() ? null : all);
         source.toExchanges.remove(binding);
         Set<Binding> to = destination(binding);
         if (to != null) {

@@ -108,6 +108,28 @@ class VirtualHostTest {
         assertThat(host.table().bindings()).hasSize(2);
     }
 
+    @Test
+    void anUnbindIgnoresTheOrderOfArguments() {
+        exchange("x", ExchangeType.HEADERS, true, false);
+        queue("q", true, null, Map.of());
+        for (String names : List.of("abc", "bac", "cba", "ba")) {
+            await(host.bind(withArguments(names), HERE));
+        }
+
+        await(host.unbind(withArguments("cab"), HERE));
+
+        assertThat(host.table().bindings()).containsExactly(withArguments("ba"));
+        assertThat(start().table().bindings()).containsExactly(withArguments("ba"));
+    }
+
+    private static Binding withArguments(String letters) {
+        FieldTable arguments = FieldTable.EMPTY;
+        for (int i = 0; i < letters.length(); i++) {
+            arguments = arguments.with(letters.substring(i, i + 1), "value");
+        }
+        return new Binding("x", true, "q", "", arguments);
+    }
+
     /** The metadata keeps no order. */
     @Test
     void aStartFindsTheSameInWhateverOrderItIsTold() {

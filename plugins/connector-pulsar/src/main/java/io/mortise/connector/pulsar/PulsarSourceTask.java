@@ -224,16 +224,13 @@ final class PulsarSourceTask implements SourceTask {
 
     /**
      * Discards abandoned chunks, and fails if the rest exceed the limit. Publish times come from
-     * the clocks of different producers, so a message must also have been idle here, unless memory
-     * is short.
+     * the clocks of different producers, so a message must also have been idle here.
      */
     private void limitChunks(long nowNanos) {
-        long held = heldBytes();
-        if (held == 0) {
+        if (heldBytes() == 0) {
             return;
         }
-        long idleSinceNanos = held > maxChunkBytes ? nowNanos : nowNanos - CHUNK_IDLE_NANOS;
-        cursors.values().forEach(it -> it.discardAbandoned(idleSinceNanos));
+        cursors.values().forEach(it -> it.discardAbandoned(nowNanos - CHUNK_IDLE_NANOS));
         if (heldBytes() > maxChunkBytes) {
             throw PartitionCursor.overLimit(
                     "incomplete chunked messages", heldBytes(), maxChunkBytes);

@@ -39,7 +39,7 @@ final class BatchCursor implements AutoCloseable {
     private long position;
     private boolean lookedUp;
 
-    /** How the next batch is found. */
+    /** The RocksDB operation that reads the next batch. */
     private enum Access {
         SEEK,
         STEP,

@@ -202,14 +202,13 @@ class WireTest {
         client.call(metadata("t"), (short) 12, new MetadataResponseData());
         var second = new ListOffsetsPartition().setPartitionIndex(1).setTimestamp(-2);
         var topic = new ListOffsetsTopic().setName("t").setPartitions(List.of(second));
-        client.call(
-                new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic)),
-                (short) 2,
-                new ListOffsetsResponseData());
+        var listing = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(topic));
+        client.call(listing, (short) 2, new ListOffsetsResponseData());
         FetchRequestData endless = fetch(0, 0).setMaxWaitMs(Integer.MAX_VALUE);
 
         assertThat(fetchError(endless)).isEqualTo(Errors.NONE);
 
+        client.call(listing, (short) 2, new ListOffsetsResponseData());
         client.send(WireClient.request(endless, (short) 12));
         await(() -> broker.topics().partition("t", 0).watches() == 1);
         Thread.sleep(100);

@@ -24,6 +24,7 @@ public final class ClientInfo {
     private String group = "";
     private Fetched fetched = List::of;
     private @Nullable Listed listed;
+    private boolean hasWaited;
 
     /** A partition whose offset the client has looked up. */
     public record Listed(TopicId topic, int index) {}
@@ -54,10 +55,10 @@ public final class ClientInfo {
         listed = new Listed(partition.topic().id(), partition.index());
     }
 
-    /** Returns the latest partition that was listed since the previous call, or null. */
+    /** Returns the partition that was listed last, or null after the first call. */
     public @Nullable Listed takeListed() {
-        Listed taken = listed;
-        listed = null;
+        Listed taken = hasWaited ? null : listed;
+        hasWaited = true;
         return taken;
     }
 

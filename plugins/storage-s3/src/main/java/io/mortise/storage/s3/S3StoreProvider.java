@@ -33,6 +33,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 
+import javax.xml.stream.XMLStreamException;
+
 /**
  * Provides the store {@code s3}. It asks no metadata service unless {@code credentials} is {@code
  * role}.
@@ -59,6 +61,8 @@ public final class S3StoreProvider implements ObjectStoreProvider {
                 AwsRetryStrategy.standardRetryStrategy().toBuilder()
                         .maxAttempts(MAX_ATTEMPTS)
                         .circuitBreakerEnabled(false)
+                        // The SDK reports a response that is cut off as a parse error.
+                        .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class)
                         .build();
         S3ClientBuilder builder =
                 S3Client.builder()

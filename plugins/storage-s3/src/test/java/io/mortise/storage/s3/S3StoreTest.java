@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Runs the kit against MinIO, and the cases that S3's documentation describes through a proxy. */
 @Tag("system")
@@ -118,6 +119,22 @@ class S3StoreTest extends ObjectStoreTck {
                 assertThat(store.read("retried/" + i, 0, 60_000)).hasSize(50_000);
             }
             assertThat(proxy.requests()).hasSizeGreaterThan(10);
+        }
+    }
+
+    @Test
+    void retriesAListingThatIsCutOff() throws IOException {
+        try (var proxy = new S3FaultProxy(port);
+                ObjectStore store = open(Map.of("endpoint", proxy.endpoint()))) {
+            // With this many keys, half of the response ends inside its body.
+            List<String> stored = IntStream.range(0, 10).mapToObj(i -> "cut/" + i).toList();
+            for (String key : stored) {
+                store.put(key, ByteBuffer.allocate(1));
+            }
+            proxy.failEvery(2);
+            for (int i = 0; i < 4; i++) {
+                assertThat(keys(store, "cut/")).containsExactlyElementsOf(stored);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ package io.mortise.kernel.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -72,7 +72,7 @@ record PublishSpans(Tracing tracing) {
     }
 
     private static Refusal why(Throwable failed) {
-        Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
+        Throwable cause = Stages.cause(failed);
         return cause instanceof RefusedException refused
                 ? refused.refusal()
                 : new Refusal(Reason.INTERNAL_ERROR, String.valueOf(cause));

@@ -39,8 +39,8 @@ start_database() { # mongodb | mysql [OPTION]: starts an empty server; sets data
 }
 
 install_databases() { # sets driver to the jar of MySQL's driver
-    bash .ci/servers mongodb mysql-server
-    bash .ci/connectors
+    bash .ci/servers mongodb mysql-server >&2
+    bash .ci/connectors >&2
     mkdir -p "$connect_plugins"/{mongodb,mysql}
     cp "$servers"/kafka-connect/mongo-kafka-connect-*.jar "$connect_plugins/mongodb"
     tar -xzf "$servers"/kafka-connect/debezium-connector-jdbc-*.tar.gz -C "$connect_plugins/mysql"

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,7 @@ class OlderDataTest {
 
     private static final String BEFORE_0_5 = "0.4.0.zip";
     private static final Set<String> BEFORE_0_6 = Set.of("0.4.0.zip", "0.5.0.zip");
+    private static final Set<String> BEFORE_0_7 = Set.of("0.4.0.zip", "0.5.0.zip", "0.6.0.zip");
 
     /**
      * The settings for fixtures from 0.4.0 on. The session index is kept on disk, Kafka's offsets
@@ -118,8 +120,12 @@ class OlderDataTest {
      * Starts a broker on a release's data and checks all of it, optionally again after a restart.
      */
     static void check(Path directory, Path zip, String release, boolean restart) throws Exception {
-        String config = NO_EXPIRY + (BEFORE_0_4.contains(release) ? "" : CONFIG);
-        try (var broker = new BrokerProcess(directory.resolve("later"), config)) {
+        Path folder = directory.resolve("later");
+        String config = NO_EXPIRY;
+        if (!BEFORE_0_4.contains(release)) {
+            config += CONFIG + (BEFORE_0_7.contains(release) ? "" : KeptTieredTopic.config(folder));
+        }
+        try (var broker = new BrokerProcess(folder, config)) {
             FixtureFiles.unzip(zip, broker.data());
             broker.start();
             checkServed(broker, release, restart);
@@ -223,6 +229,13 @@ class OlderDataTest {
                             new KeptTimeToLive(broker),
                             new KeptOrderClock(broker)));
         }
+        if (!BEFORE_0_7.contains(release)) {
+            features.addAll(
+                    List.of(
+                            new KeptTenant(broker),
+                            new KeptQuery(broker),
+                            new KeptTieredTopic(broker)));
+        }
         features.add(new KeptDelays(broker));
         return features;
     }
@@ -238,8 +251,10 @@ class OlderDataTest {
     /** Fills a new broker; {@code -Dmortise.fixture=FILE} keeps what it left. */
     private Path fill() throws Exception {
         Path zip = directory.resolve("data.zip");
-        try (BrokerProcess first =
-                new BrokerProcess(directory.resolve("first"), CONFIG + QUICK_RETENTION)) {
+        Path folder = directory.resolve("first");
+        String config = CONFIG + KeptTieredTopic.config(folder) + QUICK_RETENTION;
+        Files.createDirectories(KeptTieredTopic.store(folder));
+        try (BrokerProcess first = new BrokerProcess(folder, config)) {
             first.start();
             KeptData data = new KeptData(first);
             data.fill();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.manifest.client.ApiException;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -90,8 +91,9 @@ final class ExchangeKind extends TopologyKind {
     }
 
     /**
-     * Returns the names of the exchanges that stored messages need: those whose type keeps
-     * messages, and the undeclared ones through which such messages or dead letters are routed.
+     * Returns the names of the exchanges without which messages would be lost: those whose type
+     * keeps messages, and the undeclared ones through which such messages, dead letters or the
+     * unroutable messages of a remaining exchange are routed.
      */
     Set<String> withMessages(Planner planner) {
         TenantApi api = planner.api();
@@ -104,38 +106,57 @@ final class ExchangeKind extends TopologyKind {
         if (surplus.isEmpty()) {
             return needed;
         }
-        deadLetterExchanges(planner).filter(surplus::contains).forEach(needed::add);
-        List<JsonNode> links =
-                BindingKind.INSTANCE.stored(api).stream()
-                        .filter(it -> it.path("destinationType").asText().equals("exchange"))
-                        .filter(it -> surplus.contains(it.path("destination").asText()))
-                        .toList();
+        Stream.concat(namedByQueues(planner), namedByPolicies(planner))
+                .filter(surplus::contains)
+                .forEach(needed::add);
+        List<Link> links = new ArrayList<>();
+        Set<String> bound = neededByOthers(planner).keySet();
+        for (JsonNode exchange : storedAndDeclared(planner)) {
+            String name = prefixedName(exchange);
+            String alternate = exchange.at("/arguments/alternate-exchange").asText();
+            if (surplus.contains(name) && !bound.contains(name)) {
+                links.add(new Link(name, alternate));
+            } else if (surplus.contains(alternate)) {
+                needed.add(alternate);
+            }
+        }
+        BindingKind.INSTANCE.stored(api).stream()
+                .filter(it -> it.path("destinationType").asText().equals("exchange"))
+                .map(it -> new Link(it.path("source").asText(), it.path("destination").asText()))
+                .forEach(links::add);
+        links.removeIf(it -> !surplus.contains(it.destination()));
         for (boolean grown = true; grown; ) {
             grown = false;
-            for (JsonNode link : links) {
-                grown |=
-                        needed.contains(link.path("source").asText())
-                                && needed.add(link.path("destination").asText());
+            for (Link link : links) {
+                grown |= needed.contains(link.source()) && needed.add(link.destination());
             }
         }
         return needed;
     }
 
-    private static Stream<String> deadLetterExchanges(Planner planner) {
-        Stream<String> ofQueues =
-                QueueKind.INSTANCE.stored(planner.api()).stream()
-                        .map(it -> it.at("/arguments/x-dead-letter-exchange").asText());
+    /** Two exchanges of which the first passes messages to the second. */
+    private record Link(String source, String destination) {}
+
+    private static Stream<String> namedByQueues(Planner planner) {
+        return QueueKind.INSTANCE.storedAndDeclared(planner).stream()
+                .map(it -> it.at("/arguments/x-dead-letter-exchange").asText());
+    }
+
+    private static Stream<String> namedByPolicies(Planner planner) {
         try {
-            return Stream.concat(
-                    ofQueues,
-                    PolicyKind.OF_USERS.remaining(planner).values().stream()
-                            .map(it -> it.at("/definition/dead-letter-exchange").asText()));
+            return PolicyKind.OF_USERS.remaining(planner).values().stream()
+                    .map(it -> it.path("definition"))
+                    .flatMap(
+                            it ->
+                                    Stream.of(
+                                            it.path("dead-letter-exchange").asText(),
+                                            it.path("alternate-exchange").asText()));
         } catch (ApiException refused) {
             // The owner of a few exchanges may not read policies.
             if (refused.status() != 403) {
                 throw refused;
             }
-            return ofQueues;
+            return Stream.empty();
         }
     }
 

@@ -10,6 +10,7 @@ import io.mortise.manifest.client.ApiException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,13 @@ abstract class TopologyKind implements Kind {
     /** Returns the stored objects, with all fields. */
     final List<JsonNode> stored(TenantApi api) {
         return api.rows(path() + "?limit=10000", "objects");
+    }
+
+    /** Returns the stored and the declared objects. One that is both is listed twice. */
+    final List<JsonNode> storedAndDeclared(Planner planner) {
+        List<JsonNode> objects = new ArrayList<>(stored(planner.api()));
+        planner.declared(this).forEach(it -> objects.add(it.toJson()));
+        return objects;
     }
 
     final Map<String, JsonNode> storedByName(TenantApi api) {

@@ -467,6 +467,43 @@ final class TopologyApplyTest {
     }
 
     @Test
+    void pruneKeepsTheAlternateExchangesOfThoseThatStay() throws Exception {
+        String kept =
+                """
+                queues: [{name: rest}]
+                policies: [{name: p, pattern: '^plain$', applyTo: exchanges, definition: {alternate-exchange: by-policy}}]
+                exchanges:
+                  - {name: events, arguments: {alternate-exchange: first}}
+                  - {name: plain}
+                """;
+        createTenant(
+                "alternate",
+                kept
+                        + """
+                          - {name: first, arguments: {alternate-exchange: second}}
+                          - {name: second, type: fanout}
+                          - {name: by-policy, type: fanout}
+                          - {name: of-new}
+                          - {name: old, arguments: {alternate-exchange: of-old}}
+                          - {name: of-old}
+                        bindings: [{source: second, destination: rest}, {source: by-policy, destination: rest}]
+                        """);
+        String added = "  - {name: new, arguments: {alternate-exchange: of-new}}\n";
+
+        Outcome pruned = run("apply --prune", kept + added + "bindings: []");
+
+        assertThat(pruned.ok().lines().filter(it -> it.startsWith("-")))
+                .containsExactlyInAnyOrder("- exchange old", "- exchange of-old");
+        assertThat(pruned.err()).contains("'first' of", "'second' of", "'by-policy' of");
+        try (Connection connection = connect()) {
+            Channel channel = connection.createChannel();
+            publish(channel, "events", "unbound", Map.of());
+            publish(channel, "plain", "unbound", Map.of());
+            awaitMessages(channel, "rest", 2);
+        }
+    }
+
+    @Test
     void declaredTopicOfAStreamKeepsItsRetention() throws IOException {
         createTenant("retained", "queues: [{name: log, arguments: {x-queue-type: stream}}]\n");
 

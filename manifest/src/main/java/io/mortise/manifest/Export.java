@@ -114,7 +114,7 @@ public final class Export {
 
     /**
      * Returns the document as ASCII text, which is safe for any terminal and encoding. The warnings
-     * are comments at its start.
+     * are comments at its start. {@link Manifest#parse} refuses the text if its end is missing.
      */
     public String toYaml() {
         var options = new DumperOptions();
@@ -127,6 +127,8 @@ public final class Export {
         return warnings.stream()
                         .map(it -> "# " + it.replaceAll("[^ -~]", "?") + "\n")
                         .collect(Collectors.joining())
-                + new Yaml(options).dump(new ObjectMapper().convertValue(document, Map.class));
+                + EndMark.around(
+                        new Yaml(options)
+                                .dump(new ObjectMapper().convertValue(document, Map.class)));
     }
 }

@@ -41,6 +41,7 @@ public final class Manifest {
                             "",
                             "has more than " + MAX_LENGTH + " characters: split it"));
         }
+        EndMark.check(source, text);
         // Outside its strings, where it must be escaped, JSON treats a tab as a space. YAML does
         // not.
         boolean json = source.endsWith(".json");

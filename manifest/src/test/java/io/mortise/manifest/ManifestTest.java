@@ -231,6 +231,39 @@ final class ManifestTest {
         assertThat(problems("#".repeat(Manifest.MAX_LENGTH + 1))).contains("split it");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n"})
+    void exportIsRefusedWhereverItIsCutOff(String lineEnd) {
+        String export =
+                ("\uFEFF"
+                                + EndMark.around(
+                                        """
+                                        rules:
+                                          - principal: User:a
+                                            pattern: ledger
+                                            operation: read
+                                        """))
+                        .replace("\n", lineEnd);
+
+        for (int length = 0; length < export.stripTrailing().length(); length++) {
+            assertThat(problems(export.substring(0, length)))
+                    .containsAnyOf("line 1: this export is cut off", "is empty");
+        }
+        assertThat(parse(export.stripTrailing())).hasSize(1);
+    }
+
+    @Test
+    void exportsCanBeExtendedAndJoinedButEachNeedsItsEnd() {
+        String first = EndMark.around("topics:\n  - name: a\n");
+        String second = "---\n" + EndMark.around("topics:\n  - name: b\n");
+
+        assertThat(parse(first + "  - name: added\n" + second)).hasSize(3);
+        assertThat(problems(first.replace("# end of export\n", "") + second))
+                .contains("line 1: this export is cut off");
+        assertThat(problems(first + second.replace("# end of export\n", "")))
+                .contains("line 6: this export is cut off");
+    }
+
     @Test
     void chosenTenantMustAgreeWithTheDocuments() {
         assertThat(resources(Manifest.parse("m", "topics: [{name: a}]").inTenant("t")))

@@ -504,6 +504,22 @@ final class TopologyApplyTest {
     }
 
     @Test
+    void exportThatIsCutOffAtAnyLineIsRefused() throws IOException {
+        createTenant("truncated", "topics: [{name: ledger, configs: {retention.ms: -1}}]\n");
+        String export = export();
+        Map<String, String> secrets = Map.of("PASSWORD_APP_TRUNCATED", "secret");
+
+        for (int end = export.indexOf('\n');
+                end < export.length() - 1;
+                end = export.indexOf('\n', end + 1)) {
+            Path cut = broker.file(export.substring(0, end + 1));
+
+            assertThat(broker.run(secrets, "apply " + cut).exits(2).err()).contains("is cut off");
+        }
+        assertThat(broker.run(secrets, "apply " + broker.file(export)).ok()).isEqualTo(NO_CHANGES);
+    }
+
+    @Test
     void declaredTopicOfAStreamKeepsItsRetention() throws IOException {
         createTenant("retained", "queues: [{name: log, arguments: {x-queue-type: stream}}]\n");
 

@@ -4,11 +4,13 @@ package io.mortise.manifest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** AMQP's policies, or its operator policies, which limit a tenant as its quotas do. */
 final class PolicyKind extends TopologyKind {
@@ -97,8 +99,10 @@ final class PolicyKind extends TopologyKind {
             if (readOnly) {
                 planner.refuse(policy.resource(), "", CONFINED);
             } else if (current == null) {
+                warnOfShorterRetention(planner, policy.body(), MissingNode.getInstance());
                 create(planner, Stage.POLICIES, policy);
             } else {
+                warnOfShorterRetention(planner, policy.body(), current);
                 update(planner, policy, current);
             }
         }
@@ -116,6 +120,39 @@ final class PolicyKind extends TopologyKind {
                 planner.add(Stage.DELETE_POLICIES, deletion(planner, name), delete(planner, name));
             }
         }
+    }
+
+    /** Names the limits that are new or lower, or all if the policy may apply to other queues. */
+    private void warnOfShorterRetention(Planner planner, ObjectNode declared, JsonNode current) {
+        ObjectNode wanted = withDefaults(declared);
+        boolean sameQueues =
+                Stream.of("pattern", "applyTo", "priority")
+                        .allMatch(it -> isSame(current.path(it), wanted.path(it)));
+        JsonNode before = current.path("definition");
+        JsonNode after = wanted.path("definition");
+        List<String> limits =
+                LIMITS.stream()
+                        .filter(after::has)
+                        .filter(it -> !sameQueues || mayBeLower(after.path(it), before.path(it)))
+                        .map(it -> it + ": " + text(after.path(it)))
+                        .toList();
+        if (!limits.isEmpty()
+                && isForQueues(wanted)
+                && !QueueKind.INSTANCE.stored(planner.api()).isEmpty()) {
+            planner.warn(
+                    "%s '%s' of tenant '%s' can shorten the retention of the queues that it matches (%s)"
+                            .formatted(
+                                    name(),
+                                    prefixedName(wanted),
+                                    planner.api().tenant(),
+                                    String.join("; ", limits)));
+        }
+    }
+
+    private static boolean mayBeLower(JsonNode limit, JsonNode earlier) {
+        return limit.isNumber() && earlier.isNumber() && earlier.asLong() >= 0
+                ? limit.asLong() >= 0 && limit.asLong() < earlier.asLong()
+                : !isSame(limit, earlier);
     }
 
     private List<JsonNode> surplusByPriority(Planner planner) {

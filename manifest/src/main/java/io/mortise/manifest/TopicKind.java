@@ -131,10 +131,30 @@ final class TopicKind implements Kind {
         }
         if (!patch.isEmpty()) {
             String name = topic.resource().name();
+            if (patch.has("configs")) {
+                warnOfShorterRetention(planner, name, before, patch.path("configs"));
+            }
             planner.add(
                     Stage.TOPICS,
                     planner.change(Change.Action.UPDATE, this, name, details),
                     () -> planner.api().send("PATCH", TenantApi.path("topics", name), patch));
+        }
+    }
+
+    private static void warnOfShorterRetention(
+            Planner planner, String name, JsonNode before, JsonNode patch) {
+        ObjectNode after = JsonNodeFactory.instance.objectNode();
+        before.forEachEntry(after::set);
+        patch.forEachEntry(after::set);
+        after.removeNulls();
+        Map<String, JsonNode> defaults = planner.api().list("configs", "name");
+        List<String> reductions =
+                new Retention(after, defaults).reductionsSince(new Retention(before, defaults));
+        if (!reductions.isEmpty()) {
+            planner.warn(
+                    "the retention of topic '%s' of tenant '%s' becomes shorter, which can delete messages (%s)"
+                            .formatted(
+                                    name, planner.api().tenant(), String.join("; ", reductions)));
         }
     }
 

@@ -178,6 +178,10 @@ final class ResourcesPass {
                                     Repairs.MAX_REPAIRS,
                                     Repairs.WINDOW.toMinutes()));
         }
+        if (!plan.changes().isEmpty()) {
+            // The status shows the warnings about these changes only until the next pass.
+            plan.warnings().stream().limit(Outcome.MAX_ENTRIES).forEach(this::log);
+        }
         plan.apply(this::record);
         return new Outcome(
                 Outcome.Reason.APPLIED, "The broker matches the spec", List.of(), plan.warnings());
@@ -186,11 +190,11 @@ final class ResourcesPass {
     private void record(Change change) {
         memory.repairs().record(change);
         if (++appliedChanges <= Outcome.MAX_ENTRIES) {
-            LOG.info(
-                    "{}/{}: {}",
-                    resource.getNamespace(),
-                    resource.getName(),
-                    Outcome.shorten(change.toString()));
+            log(change.toString());
         }
+    }
+
+    private void log(String text) {
+        LOG.info("{}/{}: {}", resource.getNamespace(), resource.getName(), Outcome.shorten(text));
     }
 }

@@ -520,6 +520,25 @@ final class TopologyApplyTest {
     }
 
     @Test
+    void planNamesTheChangesThatShortenRetention() throws IOException {
+        String text =
+                """
+                topics: [{name: ledger, configs: {%s}}]
+                queues: [{name: q}]
+                policies: [{name: p, pattern: q, definition: {max-length: %d}}]
+                """;
+        createTenant("shorter", text.formatted("retention.ms: 30d", 10));
+
+        assertThat(run("diff", text.formatted("retention.ms: -1", 11)).exits(1).err()).isEmpty();
+        assertThat(run("apply", text.formatted("", 9)).exits(0).err())
+                .contains(
+                        "the retention of topic 'ledger' of tenant 'shorter' becomes shorter",
+                        "(retention.ms: 2592000000 -> 604800000)",
+                        "policy 'p' of tenant 'shorter' can shorten the retention",
+                        "(max-length: 9)");
+    }
+
+    @Test
     void declaredTopicOfAStreamKeepsItsRetention() throws IOException {
         createTenant("retained", "queues: [{name: log, arguments: {x-queue-type: stream}}]\n");
 

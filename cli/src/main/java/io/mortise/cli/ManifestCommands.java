@@ -88,13 +88,14 @@ final class ManifestCommands {
             Pruning pruning =
                     deleteData ? Pruning.DELETE_DATA : prune ? Pruning.KEEP_DATA : Pruning.NONE;
             try {
-                Manifest manifest = ManifestFiles.read(paths);
+                Manifest files = ManifestFiles.read(paths);
                 String tenant = broker.tenant();
+                Manifest manifest = tenant == null ? files : files.inTenant(tenant);
+                if (prune) {
+                    ManifestFiles.checkSubdirectories(paths, manifest);
+                }
                 return Plan.of(
-                        tenant == null ? manifest : manifest.inTenant(tenant),
-                        broker.api(),
-                        ManifestFiles.secrets(environment()),
-                        pruning);
+                        manifest, broker.api(), ManifestFiles.secrets(environment()), pruning);
             } catch (InvalidManifestException invalid) {
                 throw CommandFailure.misused("nothing was changed:\n" + invalid.getMessage());
             }

@@ -11,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -47,20 +49,78 @@ final class ManifestFiles {
             return List.of(path);
         }
         try (Stream<Path> entries = Files.list(path)) {
-            List<Path> files =
-                    entries.filter(
-                                    it ->
-                                            FILE_NAME
-                                                    .matcher(String.valueOf(it.getFileName()))
-                                                    .matches())
-                            .sorted()
-                            .toList();
+            List<Path> files = entries.filter(ManifestFiles::hasManifestName).sorted().toList();
             if (files.isEmpty()) {
                 throw CommandFailure.misused(path + " has no .yaml, .yml or .json file");
             }
             return files;
         } catch (IOException failed) {
             throw CommandFailure.unreadable(path, failed);
+        }
+    }
+
+    private static boolean hasManifestName(Path file) {
+        return FILE_NAME.matcher(String.valueOf(file.getFileName())).matches();
+    }
+
+    /**
+     * Refuses to prune what is declared in subdirectories, which {@link #read} skips.
+     *
+     * @param manifest the manifest that was read from the paths
+     */
+    static void checkSubdirectories(List<Path> paths, Manifest manifest) {
+        Set<Path> seen = new HashSet<>();
+        paths.forEach(path -> expand(path).forEach(it -> seen.add(realPath(it))));
+        List<Path> skipped = new ArrayList<>();
+        paths.stream().filter(Files::isDirectory).forEach(it -> addUnseenFiles(it, seen, skipped));
+        List<String> problems =
+                skipped.stream()
+                        .filter(it -> mayPrune(manifest, it))
+                        .map(
+                                it ->
+                                        it
+                                                + ": subdirectories are not read, so pruning could"
+                                                + " delete what this file declares. Add its"
+                                                + " directory to the command, or name only files")
+                        .toList();
+        if (!problems.isEmpty()) {
+            throw CommandFailure.misused("nothing was changed:\n" + String.join("\n", problems));
+        }
+    }
+
+    /** Follows links. Skips hidden entries, such as {@code .git}. */
+    private static void addUnseenFiles(Path directory, Set<Path> seen, List<Path> files) {
+        if (!seen.add(realPath(directory))) {
+            return;
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            for (Path entry : entries.sorted().toList()) {
+                if (Files.isDirectory(entry)) {
+                    if (!String.valueOf(entry.getFileName()).startsWith(".")) {
+                        addUnseenFiles(entry, seen, files);
+                    }
+                } else if (hasManifestName(entry) && seen.add(realPath(entry))) {
+                    files.add(entry);
+                }
+            }
+        } catch (IOException failed) {
+            throw CommandFailure.unreadable(directory, failed);
+        }
+    }
+
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException unresolvable) {
+            return path; // A pipe such as /dev/stdin, or a broken link.
+        }
+    }
+
+    private static boolean mayPrune(Manifest manifest, Path file) {
+        try {
+            return manifest.mayPrune(file.toString(), text(file));
+        } catch (CommandFailure unreadable) {
+            return true;
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param place the place of the field {@code tenant}, or of the document if it has none
  * @param tenant null if the document names none
  * @param prefix the start of all names in the document; may be empty
- * @param partial true if its sections may be incomplete, so that it must not prune
+ * @param pruningProblems the reasons why it must not prune
  * @param sections the resources of each kind for which the document has a section
  * @param confined true if it may not change what limits its tenant; see {@link Manifest#inTenant}
  */
@@ -24,7 +24,7 @@ record Document(
         Place place,
         @Nullable String tenant,
         String prefix,
-        boolean partial,
+        List<Problem> pruningProblems,
         Map<Kind, List<Resource>> sections,
         boolean confined) {
     /** Top-level keys with this prefix are ignored, so that they can hold anchors. */
@@ -57,7 +57,7 @@ record Document(
         if (!(value instanceof Value.Mapping mapping)) {
             problems.add(
                     place.problem("a document must be a mapping with sections such as 'topics:'"));
-            return new Document(place, null, "", false, Map.of(), false);
+            return new Document(place, null, "", List.of(), Map.of(), false);
         }
         Map<String, Value.Entry> header = new HashMap<>();
         Map<Kind, List<Resource>> sections = new HashMap<>();
@@ -95,11 +95,31 @@ record Document(
                         tenant == null ? place : place.member("tenant", tenant.line()),
                         fields == null || tenant == null ? null : fields.text("tenant"),
                         fields == null ? "" : fields.text("prefix"),
-                        fields != null && fields.get("partial").asBoolean(),
+                        fields == null ? List.of() : pruningProblems(fields),
                         sections,
                         false);
         document.checkPrefix(problems);
         return document;
+    }
+
+    private static List<Problem> pruningProblems(Resource fields) {
+        List<Problem> problems = new ArrayList<>();
+        if (fields.get("partial").asBoolean()) {
+            problems.add(
+                    fields.problem(
+                            "",
+                            "the document has 'partial: true', so pruning could delete what its"
+                                    + " author could not see. Export with more rights, or remove"
+                                    + " that field"));
+        }
+        if (fields.has("prefix") && fields.text("prefix").isEmpty()) {
+            problems.add(
+                    fields.problem(
+                            "prefix",
+                            "is empty, as if a template's value were unset, so pruning would cover"
+                                    + " the whole tenant. If you intend that, remove the field"));
+        }
+        return List.copyOf(problems);
     }
 
     private static List<Resource> section(

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -33,6 +34,10 @@ public final class Manifest {
      * @throws InvalidManifestException with all problems of form, or with the first syntax error
      */
     public static Manifest parse(String source, String text) {
+        return read(source, values(source, text));
+    }
+
+    private static List<Value> values(String source, String text) {
         if (text.length() > MAX_LENGTH) {
             throw new InvalidManifestException(
                     new Problem(
@@ -45,7 +50,7 @@ public final class Manifest {
         // Outside its strings, where it must be escaped, JSON treats a tab as a space. YAML does
         // not.
         boolean json = source.endsWith(".json");
-        return read(source, YamlReader.read(source, json ? text.replace('\t', ' ') : text));
+        return YamlReader.read(source, json ? text.replace('\t', ' ') : text);
     }
 
     /** Like {@link #parse}, for one document that is already a tree. Its problems have no lines. */
@@ -105,21 +110,64 @@ public final class Manifest {
                                                 it.place(),
                                                 tenant,
                                                 it.prefix(),
-                                                it.partial(),
+                                                it.pruningProblems(),
                                                 it.sections(),
                                                 true))
                         .toList());
     }
 
-    /** Returns a problem for each document that must not prune. */
+    /** Returns the reasons why documents must not prune. */
     List<Problem> pruningProblems() {
-        String message =
-                "the document has 'partial: true', so pruning could delete what its author could"
-                        + " not see. Export with more rights, or remove that field";
-        return documents.stream()
-                .filter(Document::partial)
-                .map(it -> new Problem(it.place().source(), it.place().line(), "", message))
-                .toList();
+        return documents.stream().flatMap(it -> it.pruningProblems().stream()).toList();
+    }
+
+    /**
+     * Returns true if pruning with this manifest could delete something that another text declares.
+     * That is assumed of a text with mistakes, unless it is well-formed and has no section of a
+     * manifest.
+     */
+    public boolean mayPrune(String source, String text) {
+        List<Problem> problems = new ArrayList<>();
+        List<Document> others;
+        try {
+            others =
+                    values(source, text).stream()
+                            .map(it -> Document.read(source, it, problems))
+                            .toList();
+        } catch (InvalidManifestException malformed) {
+            return true;
+        }
+        if (!problems.isEmpty()) {
+            return others.stream().anyMatch(it -> !it.sections().isEmpty());
+        }
+        return others.stream().anyMatch(this::mayPrune);
+    }
+
+    private boolean mayPrune(Document other) {
+        // The caller's tenant is not known here, so a document without a tenant may be for any.
+        return byTenant("").entrySet().stream()
+                .filter(
+                        it ->
+                                other.tenant() == null
+                                        || it.getKey().isEmpty()
+                                        || it.getKey().equals(other.tenant()))
+                .anyMatch(
+                        it ->
+                                Kinds.ALL.stream()
+                                        .anyMatch(kind -> prunes(it.getValue(), kind, other)));
+    }
+
+    private static boolean prunes(List<Document> documents, Kind kind, Document other) {
+        Set<JsonNode> declared =
+                documents.stream()
+                        .flatMap(it -> it.resources(kind).stream())
+                        .map(Resource::identity)
+                        .collect(Collectors.toSet());
+        return kind.hasPrefix()
+                && other.resources(kind).stream()
+                        .filter(it -> !declared.contains(it.identity()))
+                        .map(kind::prefixedName)
+                        .anyMatch(name -> documents.stream().anyMatch(it -> it.covers(kind, name)));
     }
 
     /** Groups the documents by tenant. */

@@ -32,6 +32,11 @@ final class Resource {
         return text("name");
     }
 
+    /** Returns the name, or all fields for a resource that has none, such as a rule. */
+    JsonNode identity() {
+        return has("name") ? get("name") : toJson();
+    }
+
     boolean has(String field) {
         return values.has(field);
     }

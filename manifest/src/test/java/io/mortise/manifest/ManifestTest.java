@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -262,6 +263,29 @@ final class ManifestTest {
                 .contains("line 1: this export is cut off");
         assertThat(problems(first + second.replace("# end of export\n", "")))
                 .contains("line 6: this export is cut off");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    topics: []                   | topics: [{name: t}]                        | true
+                    topics: [{name: t}]          | topics: [{name: t, partitions: 2}]         | false
+                    users: []                    | topics: [{name: t}]                        | false
+                    {prefix: a, topics: []}      | topics: [{name: t}]                        | false
+                    {tenant: a, topics: []}      | {tenant: b, topics: [{name: t}]}           | false
+                    {tenant: a, topics: []}      | topics: [{name: t}]                        | true
+                    topics: []                   | {tenant: b, topics: [{name: t}]}           | true
+                    {prefix: a, rules: []}       | rules: [{principal: 'User:a', pattern: t}] | true
+                    tenants: []                  | tenants: [{name: t}]                       | false
+                    topics: []                   | topics: [{nmae: t}]                        | true
+                    topics: []                   | topics: [{name: t}                         | true
+                    topics: []                   | {kind: Pipeline, steps: []}                | false
+                    """)
+    void findsWhetherPruningReachesAnotherText(String own, String other, boolean expected) {
+        assertThat(Manifest.parse("own", own).mayPrune("other", other)).isEqualTo(expected);
     }
 
     @Test

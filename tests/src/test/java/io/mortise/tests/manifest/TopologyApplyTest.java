@@ -539,6 +539,38 @@ final class TopologyApplyTest {
     }
 
     @Test
+    void emptyPrefixCannotPrune() throws IOException {
+        createTenant("unset", "topics: [{name: bank}]\n");
+        String text = "topics: [{name: shop}]\nprefix: ''";
+
+        assertThat(run("apply --prune --delete-data", text).exits(2).err())
+                .contains("line 2: prefix: is empty");
+
+        assertThat(run("apply", text).ok()).isEqualTo("+ topic shop\n1 change applied\n");
+        assertThat(export()).contains("name: bank");
+    }
+
+    @Test
+    void directoryCannotPruneWhatItsSubdirectoriesDeclare(@TempDir Path git) throws IOException {
+        createTenant("nested", "topics: [{name: shop}, {name: bank}, {name: old}]\n");
+        Path teams = Files.createDirectories(git.resolve("teams/eu"));
+        Files.writeString(git.resolve("shop.yaml"), "topics: [{name: shop}]");
+        Files.writeString(teams.resolve("bank.yaml"), "\uFEFFtopics:\r\n  - name: bank\r\n");
+        Files.writeString(git.resolve("teams/pipeline.yaml"), "steps: []");
+        Files.writeString(Files.createDirectory(git.resolve(".git")).resolve("a.yaml"), "[");
+        Files.createSymbolicLink(teams.resolve("loop"), git);
+        String prune = "apply --prune --delete-data --tenant nested " + git;
+
+        assertThat(broker.run(prune).exits(2).err())
+                .contains("bank.yaml: subdirectories are not read")
+                .doesNotContain("pipeline.yaml");
+
+        assertThat(broker.run("apply --tenant nested " + git).ok()).isEqualTo(NO_CHANGES);
+        assertThat(broker.run(prune + " " + teams).ok())
+                .isEqualTo("- topic old in tenant nested\n1 change applied\n");
+    }
+
+    @Test
     void declaredTopicOfAStreamKeepsItsRetention() throws IOException {
         createTenant("retained", "queues: [{name: log, arguments: {x-queue-type: stream}}]\n");
 

@@ -86,3 +86,17 @@ spec:
                   description: At most 50, for example of topics that pruning has kept.
                   type: array
                   items: {type: string}
+                scope:
+                  description: The tenant and prefix within which the resource may prune. A wider spec needs a confirmation.
+                  type: object
+                  required: [tenant, prefix, overlaps]
+                  properties:
+                    tenant: {type: string}
+                    prefix: {type: string}
+                    overlaps:
+                      description: Resources that have declared something which this one would prune. At most 10.
+                      type: array
+                      items: {type: string}
+                    confirmation:
+                      description: The value that the annotation mortise.io/confirm-scope must get to confirm the spec.
+                      type: string

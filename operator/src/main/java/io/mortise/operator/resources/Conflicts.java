@@ -68,12 +68,26 @@ final class Conflicts {
         for (MortiseResources other : all) {
             if (!namespace(other).equals(namespace(resource)) && sharesScope(resource, other)) {
                 for (String section : prunedSections(spec, other.getSpec())) {
-                    problems.add(pruningProblem(section, namespace(other) + "/" + name(other)));
+                    problems.add(pruningProblem(section, qualifiedName(other)));
                 }
             }
         }
         problems.sort(Comparator.comparing(FieldProblem::toString));
         return problems;
+    }
+
+    /** Returns the resources of all namespaces that declare something which one would prune. */
+    static List<String> overlaps(MortiseResources resource, List<MortiseResources> all) {
+        if (!ResourcesSpec.prunes(resource.getSpec())) {
+            return List.of();
+        }
+        return all.stream()
+                .filter(it -> !qualifiedName(it).equals(qualifiedName(resource)))
+                .filter(it -> sharesScope(resource, it))
+                .filter(it -> !prunedSections(resource.getSpec(), it.getSpec()).isEmpty())
+                .map(Conflicts::qualifiedName)
+                .sorted()
+                .toList();
     }
 
     /** Returns the sections in which pruning with one spec would delete an item of another. */
@@ -157,6 +171,10 @@ final class Conflicts {
         return mine.key(namespace(resource)).equals(theirs.key(namespace(other)))
                 || mine.isUrlOf(theirs, namespace(other))
                 || theirs.isUrlOf(mine, namespace(resource));
+    }
+
+    private static String qualifiedName(MortiseResources resource) {
+        return namespace(resource) + "/" + name(resource);
     }
 
     private static String namespace(MortiseResources resource) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.resources;
 
+import io.mortise.manifest.Change;
 import io.mortise.operator.resources.ResourcesStatus.FieldProblem;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ record Outcome(Reason reason, String message, List<FieldProblem> problems, List<
         APPLIED("Applied"),
         REFUSED("Refused"),
         CONFLICT("Conflict"),
+        UNCONFIRMED("Unconfirmed"),
         CONTESTED("Contested"),
         BROKER_UNAVAILABLE("BrokerUnavailable"),
         LOGIN_REFUSED("LoginRefused"),
@@ -52,6 +54,20 @@ record Outcome(Reason reason, String message, List<FieldProblem> problems, List<
     static Outcome of(Reason reason, List<FieldProblem> problems) {
         String more = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
         return new Outcome(reason, problems.getFirst() + more, problems, List.of());
+    }
+
+    /** Lists the deletions that await a confirmation as warnings. */
+    static Outcome unconfirmed(String message, List<Change> deletions) {
+        return new Outcome(
+                Reason.UNCONFIRMED,
+                message,
+                List.of(),
+                deletions.stream()
+                        .map(
+                                it ->
+                                        "pruning would delete the %s '%s'"
+                                                .formatted(it.kind(), it.name()))
+                        .toList());
     }
 
     /** Also replaces control characters, so that a message is one line of the log. */

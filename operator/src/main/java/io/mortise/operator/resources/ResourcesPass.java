@@ -9,6 +9,7 @@ import io.mortise.manifest.ApplyException;
 import io.mortise.manifest.Change;
 import io.mortise.manifest.InvalidManifestException;
 import io.mortise.manifest.Plan;
+import io.mortise.manifest.Pruning;
 import io.mortise.manifest.client.AdminApi;
 import io.mortise.manifest.client.ApiException;
 import io.mortise.manifest.client.HttpAdminApi;
@@ -46,6 +47,7 @@ final class ResourcesPass {
     private final NamespaceSecrets secrets;
     private boolean accepted;
     private int appliedChanges;
+    private List<Change> withheldDeletions = List.of();
 
     ResourcesPass(KubernetesClient client, ObjectMeta resource, ResourcesSpec spec, Memory memory) {
         this.client = client;
@@ -66,9 +68,14 @@ final class ResourcesPass {
         return accepted;
     }
 
-    Outcome run() {
+    /** Returns the deletions that this pass has found and was not allowed to make. */
+    List<Change> withheldDeletions() {
+        return withheldDeletions;
+    }
+
+    Outcome run(boolean mayDelete) {
         try (HttpAdminApi api = connect().withResponseLimit(MAX_RESPONSE_BYTES)) {
-            Plan plan = plan(api);
+            Plan plan = plan(api, mayDelete);
             accepted = true;
             return apply(plan);
         } catch (InvalidSpec invalid) {
@@ -121,7 +128,7 @@ final class ResourcesPass {
         }
     }
 
-    private Plan plan(HttpAdminApi api) {
+    private Plan plan(HttpAdminApi api, boolean mayDelete) {
         HttpAdminApi reads = api.withTimeout(READ_TIMEOUT);
         String caller = currentUser(reads);
         memory.passwords().confirm(spec.users(), (user, password) -> logsIn(reads, user, password));
@@ -130,6 +137,20 @@ final class ResourcesPass {
                         (method.equals("GET") ? reads : api).send(method, path, body);
         Plan plan =
                 Plan.of(spec.manifest(), memory.passwords().around(timed), secrets, spec.pruning());
+        if (!mayDelete) {
+            withheldDeletions =
+                    plan.changes().stream()
+                            .filter(it -> it.action() == Change.Action.DELETE)
+                            .toList();
+        }
+        if (!withheldDeletions.isEmpty()) {
+            plan =
+                    Plan.of(
+                            spec.manifest(),
+                            memory.passwords().around(timed),
+                            secrets,
+                            Pruning.NONE);
+        }
         for (Change change : plan.changes()) {
             if (change.kind().equals("user")
                     && change.name().equals(caller)

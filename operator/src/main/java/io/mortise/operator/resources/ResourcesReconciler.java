@@ -15,6 +15,7 @@ import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.mortise.operator.resources.ResourcesStatus.FieldProblem;
 import io.mortise.operator.status.Conditions;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -67,16 +69,34 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
         try {
             spec = ResourcesSpec.parse(resource);
         } catch (InvalidSpec invalid) {
-            return report(resource, Outcome.of(Outcome.Reason.REFUSED, invalid.problems()), false);
+            return report(
+                    resource,
+                    Outcome.of(Outcome.Reason.REFUSED, invalid.problems()),
+                    false,
+                    resource.scope());
         }
         String namespace = resource.getMetadata().getNamespace();
-        List<FieldProblem> conflicts =
-                Conflicts.of(resource, context.getPrimaryCache().list(namespace).toList());
-        if (!conflicts.isEmpty()) {
-            return report(resource, Outcome.of(Outcome.Reason.CONFLICT, conflicts), false);
+        // All checks use one snapshot, so that each conflict is also recorded as an overlap.
+        List<MortiseResources> all = context.getPrimaryCache().list().toList();
+        ScopeCheck check = ScopeCheck.of(resource, Conflicts.overlaps(resource, all));
+        if (check.hold() == ScopeCheck.Hold.OTHER_TENANT) {
+            return report(
+                    resource,
+                    Outcome.of(Outcome.Reason.UNCONFIRMED, check.message(resource)),
+                    false,
+                    check.scope());
         }
-        List<FieldProblem> foreign =
-                Conflicts.withOtherNamespaces(resource, context.getPrimaryCache().list().toList());
+        List<FieldProblem> conflicts =
+                Conflicts.of(
+                        resource,
+                        all.stream()
+                                .filter(it -> it.getMetadata().getNamespace().equals(namespace))
+                                .toList());
+        if (!conflicts.isEmpty()) {
+            return report(
+                    resource, Outcome.of(Outcome.Reason.CONFLICT, conflicts), false, check.scope());
+        }
+        List<FieldProblem> foreign = Conflicts.withOtherNamespaces(resource, all);
         String broker = spec.broker().key(namespace);
         if (!slots.tryAcquire(broker)) {
             return UpdateControl.<MortiseResources>noUpdate().rescheduleAfter(SLOT_INTERVAL);
@@ -88,9 +108,17 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
                             resource.getMetadata(),
                             foreign.isEmpty() ? spec : spec.withoutPruning(),
                             memory(resource, List.of(broker, spec.tenant())));
-            Outcome outcome = pass.run();
-            if (outcome.reason() == Outcome.Reason.APPLIED && !foreign.isEmpty()) {
-                outcome = Outcome.of(Outcome.Reason.CONFLICT, foreign);
+            Outcome outcome = pass.run(check.hold() == ScopeCheck.Hold.NONE);
+            if (outcome.reason() == Outcome.Reason.APPLIED) {
+                if (pass.withheldDeletions().isEmpty()) {
+                    check = check.withNothingToDelete();
+                }
+                if (!foreign.isEmpty()) {
+                    outcome = Outcome.of(Outcome.Reason.CONFLICT, foreign);
+                } else if (check.hold() != ScopeCheck.Hold.NONE) {
+                    outcome =
+                            Outcome.unconfirmed(check.message(resource), pass.withheldDeletions());
+                }
             }
             return report(
                     resource,
@@ -100,7 +128,8 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
                                     && Conditions.holds(
                                             conditions(resource),
                                             ACCEPTED,
-                                            resource.getMetadata().getGeneration())));
+                                            resource.getMetadata().getGeneration())),
+                    check.scope());
         } finally {
             slots.release(broker);
         }
@@ -117,7 +146,7 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
     }
 
     private UpdateControl<MortiseResources> report(
-            MortiseResources resource, Outcome outcome, boolean accepted) {
+            MortiseResources resource, Outcome outcome, boolean accepted, @Nullable Scope scope) {
         ObjectMeta metadata = resource.getMetadata();
         String reason = outcome.reason().text();
         List<Condition> conditions =
@@ -139,7 +168,7 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
                         conditions,
                         outcome.problems(),
                         outcome.warnings());
-        if (status.equals(resource.getStatus())) {
+        if (status.equals(resource.getStatus()) && Objects.equals(scope, resource.scope())) {
             Duration interval =
                     outcome.reason() == Outcome.Reason.BROKER_UNAVAILABLE
                             ? RETRY_INTERVAL
@@ -158,7 +187,7 @@ public final class ResourcesReconciler implements Reconciler<MortiseResources> {
                         .withNamespace(metadata.getNamespace())
                         .withName(metadata.getName())
                         .build());
-        patch.setStatus(status);
+        patch.updateStatus(status, scope);
         return UpdateControl.patchStatus(patch).rescheduleAfter(CONFIRMATION_DELAY);
     }
 

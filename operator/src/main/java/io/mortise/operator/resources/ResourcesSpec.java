@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.operator.resources;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.mortise.manifest.InvalidManifestException;
@@ -30,6 +32,8 @@ record ResourcesSpec(
     /** Each reference can cost a request to the API server in each pass. */
     static final int MAX_SECRET_REFERENCES = 500;
 
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
     private static final List<String> OWN_FIELDS = List.of("broker", "prune", "deleteData");
     private static final List<String> SECRET_FIELDS =
             List.of("password", "credential", "signingSecret");
@@ -75,6 +79,9 @@ record ResourcesSpec(
         }
         if (json.path("deleteData").asBoolean() && !prunes(json)) {
             problems.add(new FieldProblem("spec.deleteData", "needs 'prune: true'"));
+        }
+        if (prunes(json)) {
+            checkDroppedFields(resource, problems);
         }
         checkNames(json, "spec", problems);
         sections(json)
@@ -136,6 +143,33 @@ record ResourcesSpec(
             return Pruning.NONE;
         }
         return spec.path("deleteData").asBoolean() ? Pruning.DELETE_DATA : Pruning.KEEP_DATA;
+    }
+
+    /**
+     * {@code kubectl apply} drops a field without a value, but keeps the file in an annotation.
+     * This finds the mistake in a new resource, for which {@link ScopeCheck} knows no earlier
+     * scope.
+     */
+    private static void checkDroppedFields(MortiseResources resource, List<FieldProblem> problems) {
+        JsonNode written;
+        try {
+            written =
+                    JSON.readTree(
+                            resource.getMetadata()
+                                    .getAnnotations()
+                                    .getOrDefault(LAST_APPLIED, "{}"));
+        } catch (JsonProcessingException notFromKubectl) {
+            return;
+        }
+        for (String field : List.of("tenant", "prefix")) {
+            if (written.path("spec").path(field).isNull() && !resource.getSpec().has(field)) {
+                problems.add(
+                        new FieldProblem(
+                                "spec." + field,
+                                "has no value in the applied file, so pruning would reach further"
+                                        + " than intended: give it one, or remove the field"));
+            }
+        }
     }
 
     private static void checkNames(JsonNode mapping, String path, List<FieldProblem> problems) {

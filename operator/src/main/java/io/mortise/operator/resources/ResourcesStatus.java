@@ -8,9 +8,7 @@ import io.fabric8.kubernetes.api.model.Condition;
 
 import java.util.List;
 
-/**
- * The status of a {@link MortiseResources}. It is a report: no change of a broker depends on it.
- */
+/** The report in the status of a {@link MortiseResources}. The status also has a {@link Scope}. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record ResourcesStatus(
         long observedGeneration,

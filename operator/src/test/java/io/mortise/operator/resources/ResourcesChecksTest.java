@@ -5,11 +5,15 @@ package io.mortise.operator.resources;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.mortise.operator.resources.ResourcesStatus.FieldProblem;
+import io.mortise.operator.resources.ScopeCheck.Hold;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 /** The checks that need no broker, and the limits. */
 final class ResourcesChecksTest {
@@ -130,6 +135,122 @@ final class ResourcesChecksTest {
         assertThat(Conflicts.withOtherNamespaces(foreign, both)).hasSize(problems);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {prune: true, prefix: shop-} | {prune: true}                   | OTHER_PREFIX
+                    {prune: true, prefix: shop-} | {prune: true, prefix: shop}     | OTHER_PREFIX
+                    {prune: true, prefix: shop-} | {prune: true, prefix: bank-}    | OTHER_PREFIX
+                    {prefix: shop-}              | {prune: true}                   | OTHER_PREFIX
+                    {prune: true, prefix: shop-} | {prune: true, prefix: shop-eu-} | NONE
+                    {prefix: shop-}              | {}                              | NONE
+                    {prune: true, tenant: acme}  | {prune: true}                   | OTHER_TENANT
+                    {prune: true, tenant: acme}  | {prune: true, tenant: other}    | OTHER_TENANT
+                    {tenant: acme}               | {}                              | OTHER_TENANT
+                    {tenant: acme}               | {tenant: other}                 | NONE
+                    {prune: true}                | {prune: true, tenant: default}  | NONE
+                    """)
+    void holdsASpecThatLeavesItsScope(String first, String second, Hold expected)
+            throws IOException {
+        MortiseResources resource = resource("a", first);
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+
+        update(resource, second);
+
+        assertThat(pass(resource)).isEqualTo(expected);
+        assertThat(pass(resource)).as("in the next pass").isEqualTo(expected);
+    }
+
+    @Test
+    void confirmationCountsForOneSpecAndOnlyOnce() throws IOException {
+        MortiseResources resource = resource("a", "{prune: true, prefix: shop-}");
+        pass(resource);
+        update(resource, "{prune: true, prefix: shop}");
+        pass(resource);
+        confirm(resource);
+        update(resource, "{prune: true}");
+        assertThat(pass(resource)).isEqualTo(Hold.OTHER_PREFIX);
+        assertThat(pass(resource)).isEqualTo(Hold.OTHER_PREFIX);
+
+        confirm(resource);
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+
+        assertThat(pass(resource, "apps/other")).isEqualTo(Hold.NONE);
+        assertThat(pass(resource)).isEqualTo(Hold.FORMER_OVERLAP);
+        assertThat(pass(resource)).isEqualTo(Hold.FORMER_OVERLAP);
+        confirm(resource);
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+    }
+
+    @Test
+    void restoringTheScopeNeedsNoConfirmation() throws IOException {
+        MortiseResources resource = resource("a", "{prune: true, prefix: shop-}");
+        pass(resource);
+        update(resource, "{prune: true}");
+        pass(resource, "apps/other");
+
+        update(resource, "{prune: true, prefix: shop-}");
+
+        assertThat(pass(resource)).isEqualTo(Hold.NONE);
+    }
+
+    @Test
+    void refusesToPruneIfKubectlHasDroppedAField() throws IOException {
+        MortiseResources resource = resource("a", "{prune: true, tenant: acme, topics: []}");
+        resource.getMetadata()
+                .getAnnotations()
+                .put(
+                        "kubectl.kubernetes.io/last-applied-configuration",
+                        "{\"spec\": {\"tenant\": null, \"prefix\": null}}");
+
+        assertThatThrownBy(() -> ResourcesSpec.parse(resource))
+                .hasMessageStartingWith("spec.prefix: has no value");
+    }
+
+    @Test
+    void scopeIsStoredInTheStatusBesideTheReport() throws IOException {
+        var serialization = new KubernetesSerialization();
+        MortiseResources resource = resource("a", "{prune: true, prefix: shop-}");
+        assertThat(serialization.clone(resource).getStatus()).isNull();
+        pass(resource, "apps/other");
+
+        JsonNode json = serialization.convertValue(resource, JsonNode.class);
+        MortiseResources read = serialization.unmarshal(json.toString(), MortiseResources.class);
+
+        assertThat(json.at("/status/scope/prefix").asText()).isEqualTo("shop-");
+        assertThat(json.at("/status/observedGeneration").asInt()).isEqualTo(1);
+        assertThat(read.scope()).isEqualTo(resource.scope());
+        assertThat(read.getStatus()).isEqualTo(resource.getStatus());
+        assertThat(read.unknownFields()).isEmpty();
+    }
+
+    /** Checks the scope and stores it in the status, as the reconciler does. */
+    private static Hold pass(MortiseResources resource, String... overlaps) {
+        ScopeCheck check = ScopeCheck.of(resource, List.of(overlaps));
+        ObjectMeta metadata = resource.getMetadata();
+        resource.updateStatus(
+                new ResourcesStatus(metadata.getGeneration(), List.of(), List.of(), List.of()),
+                check.scope());
+        metadata.setResourceVersion(metadata.getResourceVersion() + "1");
+        return check.hold();
+    }
+
+    private static void update(MortiseResources resource, String yaml) throws IOException {
+        resource.setSpec(resource("a", yaml).getSpec());
+        resource.getMetadata().setGeneration(resource.getMetadata().getGeneration() + 1);
+    }
+
+    private static void confirm(MortiseResources resource) {
+        resource.getMetadata()
+                .getAnnotations()
+                .put(
+                        ScopeCheck.ANNOTATION,
+                        Objects.requireNonNull(resource.scope()).confirmation());
+    }
+
     private static MortiseResources resource(String name, String yaml) throws IOException {
         ObjectNode spec = (ObjectNode) new YAMLMapper().readTree(yaml);
         if (!spec.has("broker")) {
@@ -140,6 +261,8 @@ final class ResourcesChecksTest {
                 new ObjectMetaBuilder()
                         .withNamespace("apps")
                         .withName(name)
+                        .withGeneration(1L)
+                        .withResourceVersion("1")
                         .withCreationTimestamp("2026-01-01T00:00:00Z")
                         .build());
         resource.setSpec(spec);

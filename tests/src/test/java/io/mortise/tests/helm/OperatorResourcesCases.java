@@ -466,6 +466,47 @@ abstract class OperatorResourcesCases {
     }
 
     @Test
+    void aWiderScopePrunesNothingUntilItIsConfirmed() throws Exception {
+        send("POST", "/topics", "name: scope-bank");
+        create("scope", "{prefix: scope-shop-, prune: true, deleteData: true, topics: []}");
+        await("scope", APPLIED);
+
+        assertThat(change("scope", "tenant: other", "False Unconfirmed"))
+                .contains("Nothing is applied, because the tenant has changed");
+        assertThat(change("scope", "{tenant: null, prefix: null}", "False Unconfirmed"))
+                .contains("the prefix has changed from 'scope-shop-' to ''");
+        change("scope", "{prefix: scope-, topics: [{name: scope-new}]}", "False Unconfirmed");
+
+        assertThat(names("topics")).contains("scope-bank", "scope-new");
+        assertThat(get("scope").at("/status/warnings/0").asText())
+                .isEqualTo("pruning would delete the topic 'scope-bank'");
+        assertThat(proxy.requests()).noneMatch(it -> it.method().equals("DELETE"));
+
+        api.patch(
+                resources() + "scope",
+                "metadata: {annotations: {mortise.io/confirm-scope: %s}}"
+                        .formatted(get("scope").at("/status/scope/confirmation")));
+        await("scope", APPLIED);
+        assertThat(names("topics")).doesNotContain("scope-bank");
+    }
+
+    @Test
+    void deletingTheOtherSideOfAConflictDeletesNothing() throws Exception {
+        create("eu", "{prefix: left-eu-, topics: [{name: left-eu-orders}]}");
+        await("eu", APPLIED);
+        create("all", "{prefix: left-, prune: true, deleteData: true, topics: []}");
+        await("all", "False Conflict");
+
+        api.delete(resources() + "eu");
+        touch("all");
+
+        assertThat(await("all", "False Unconfirmed")).contains(namespace + "/eu");
+        change("all", "topics: [{name: left-eu-orders}]", APPLIED);
+        assertThat(get("all").at("/status/scope/overlaps")).isEmpty();
+        assertThat(proxy.requests()).noneMatch(it -> it.method().equals("DELETE"));
+    }
+
+    @Test
     void aFightBetweenNamespacesIsReported() throws Exception {
         create("rival", "topics: [{name: fought, configs: {retention.ms: 1000000}}]");
         await("rival", APPLIED);

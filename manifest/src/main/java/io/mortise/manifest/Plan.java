@@ -45,6 +45,9 @@ public final class Plan {
         var plan = new Plan();
         tenants.forEach(
                 (tenant, documents) -> {
+                    var placeholders = new Placeholders(documents, secrets);
+                    problems.addAll(placeholders.problems());
+                    placeholders.warnings().forEach(it -> plan.warnings.add(it.toString()));
                     var planner =
                             new Planner(
                                     new TenantApi(api, tenant, plan.warnings::add),

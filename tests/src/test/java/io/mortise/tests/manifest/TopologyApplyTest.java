@@ -571,6 +571,18 @@ final class TopologyApplyTest {
     }
 
     @Test
+    void passwordThatNamesAVariableIsRefusedIfThatIsSet() throws IOException {
+        createTenant("variable", "");
+        String apply = "apply " + file("users: [{name: web@$T, password: $WEB}]");
+
+        assertThat(broker.run(Map.of("WEB", "secret"), apply).exits(2).err())
+                .contains("users[0].password: names an environment variable");
+
+        assertThat(export()).doesNotContain("web@");
+        assertThat(broker.run(apply).exits(0).err()).contains("looks like a variable");
+    }
+
+    @Test
     void declaredTopicOfAStreamKeepsItsRetention() throws IOException {
         createTenant("retained", "queues: [{name: log, arguments: {x-queue-type: stream}}]\n");
 

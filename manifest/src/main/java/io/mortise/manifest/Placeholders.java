@@ -1,0 +1,98 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.manifest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds variables that nothing has replaced, and that would be stored as text. Those that would
+ * open access are problems. The others are warnings, because clients can create such names, and
+ * their export must stay valid. No message repeats the text, which may be a real password.
+ */
+final class Placeholders {
+    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z_][A-Za-z0-9_]*)");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{(env|file|secret):");
+    private static final Pattern TEMPLATE = Pattern.compile("\\$\\{[^{}]*}|\\{\\{[^{}]*}}");
+
+    private final SecretResolver secrets;
+    private final List<Problem> problems = new ArrayList<>();
+    private final List<Problem> warnings = new ArrayList<>();
+
+    /** Checks the resources of documents. */
+    Placeholders(List<Document> documents, SecretResolver secrets) {
+        this.secrets = secrets;
+        for (Kind kind : Kinds.ALL) {
+            documents.stream()
+                    .flatMap(it -> it.resources(kind).stream())
+                    .forEach(resource -> kind.fields().forEach(it -> check(kind, resource, it)));
+        }
+    }
+
+    List<Problem> problems() {
+        return List.copyOf(problems);
+    }
+
+    List<Problem> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private void check(Kind kind, Resource resource, Field field) {
+        JsonNode value = resource.get(field.name());
+        if (field.type() == Field.Type.SECRET) {
+            checkSecret(resource, field.name());
+        } else if (field.type() == Field.Type.TEXT || field.type() == Field.Type.TEXTS) {
+            (value.isArray() ? value.valueStream() : Stream.of(value))
+                    .forEach(it -> checkText(kind, resource, field.name(), it.asText()));
+        }
+    }
+
+    private void checkSecret(Resource resource, String field) {
+        Matcher variable = VARIABLE.matcher(resource.text(field));
+        if (!variable.matches()) {
+            return;
+        }
+        String advice = "is not replaced, so that text would be the secret. Write ${env:NAME}";
+        if (isSet(resource, variable.group(1))) {
+            problems.add(
+                    resource.problem(field, "names an environment variable, but $NAME " + advice));
+        } else {
+            warnings.add(resource.problem(field, "looks like a variable, but $NAME " + advice));
+        }
+    }
+
+    private void checkText(Kind kind, Resource resource, String field, String text) {
+        boolean reference = REFERENCE.matcher(text).find();
+        boolean decidesAccess = kind instanceof RuleKind || kind instanceof UserKind;
+        // Only the whole name counts, because MQTT topics such as $SYS/broker have this form.
+        Matcher variable =
+                VARIABLE.matcher(field.equals("principal") ? StoredRule.nameIn(text) : text);
+        if (reference
+                || TEMPLATE.matcher(text).find()
+                || (variable.matches() && isSet(resource, variable.group(1)))) {
+            boolean refused =
+                    (reference && decidesAccess) || resource.text("effect").equals("deny");
+            (refused ? problems : warnings)
+                    .add(
+                            resource.problem(
+                                    field,
+                                    "has a placeholder, which counts as plain text here: only"
+                                        + " secrets can be references. Write the value itself"));
+        }
+    }
+
+    private boolean isSet(Resource resource, String variable) {
+        try {
+            secrets.resolve(resource.place().source(), "env", variable);
+            return true;
+        } catch (IOException unset) {
+            return false;
+        }
+    }
+}

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The declared and the stored users and rules of one tenant. Users and rules are planned from the
@@ -27,6 +28,7 @@ final class AccessState {
     private final Set<String> storedRuleIds;
     private final List<Planner.Validated> declaredUsers;
     private final Map<String, StoredRule> declaredRules = new LinkedHashMap<>();
+    private final RuleOrder order;
     private boolean changes;
 
     private AccessState(Planner planner) {
@@ -44,6 +46,10 @@ final class AccessState {
                     .map(StoredRule::new)
                     .forEach(it -> declaredRules.put(it.id(), it));
         }
+        this.order =
+                new RuleOrder(
+                        Stream.concat(storedRules.stream(), declaredRules.values().stream())
+                                .toList());
     }
 
     static AccessState of(Planner planner) {
@@ -56,6 +62,11 @@ final class AccessState {
 
     List<StoredRule> storedRules() {
         return storedRules;
+    }
+
+    /** Returns the order of the rules, which is complete once the users are planned. */
+    RuleOrder order() {
+        return order;
     }
 
     boolean isStored(String ruleId) {

@@ -11,11 +11,13 @@ import io.mortise.manifest.client.ApiException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
@@ -94,31 +96,84 @@ final class RuleKind implements Kind {
     @Override
     public void plan(Planner planner) {
         AccessState access = AccessState.of(planner);
-        access.declaredRules().values().stream()
-                .filter(rule -> !access.isStored(rule.id()))
-                .sorted(Comparator.comparing(rule -> !rule.denies()))
-                .gather(Gatherers.windowFixed(BATCH_SIZE))
-                .forEach(batch -> create(planner, access, batch));
         Set<String> kept = new HashSet<>(access.declaredRules().keySet());
         access.declaredUsers().forEach(user -> kept.addAll(AccessState.declaredRoleRules(user)));
         Set<String> withRole = new HashSet<>(access.storedUsers().keySet());
         access.declaredUsers().forEach(user -> withRole.add(user.resource().name()));
+        List<StoredRule> removed = new ArrayList<>();
         for (StoredRule rule : access.storedRules()) {
-            if (!kept.contains(rule.id())
-                    && !withRole.contains(rule.roleHolder())
-                    && planner.prunes(this, StoredRule.nameIn(rule.principal()))) {
-                delete(planner, access, rule);
+            if (kept.contains(rule.id())
+                    || withRole.contains(rule.roleHolder())
+                    || !planner.prunes(this, StoredRule.nameIn(rule.principal()))) {
+                continue;
             }
+            if (access.appliesToCaller(rule)) {
+                planner.warn(
+                        "rule '"
+                                + rule
+                                + "' is not declared, but stays because it applies to the caller");
+            } else {
+                removed.add(rule);
+            }
+        }
+        List<StoredRule> added =
+                access.declaredRules().values().stream()
+                        .filter(rule -> !access.isStored(rule.id()))
+                        .sorted(Comparator.comparing(rule -> !rule.denies()))
+                        .toList();
+        addSteps(planner, access, added, removed);
+    }
+
+    private void addSteps(
+            Planner planner, AccessState access, List<StoredRule> added, List<StoredRule> removed) {
+        Set<StoredRule> late =
+                added.stream().filter(access.order()::addsLate).collect(Collectors.toSet());
+        Set<StoredRule> early =
+                removed.stream().filter(access.order()::removesEarly).collect(Collectors.toSet());
+        boolean reorder = late.size() < added.size() || !mayOpenBroker(planner, access, early);
+        for (Stage stage : List.of(Stage.RULES, Stage.RULES_AFTER_USERS)) {
+            added.stream()
+                    .filter(
+                            it ->
+                                    (reorder && late.contains(it))
+                                            == (stage == Stage.RULES_AFTER_USERS))
+                    .gather(Gatherers.windowFixed(BATCH_SIZE))
+                    .forEach(batch -> create(planner, access, stage, batch));
+        }
+        for (StoredRule rule : removed) {
+            Stage usual = rule.denies() ? Stage.DELETE_DENYING_RULES : Stage.DELETE_ALLOWING_RULES;
+            delete(
+                    planner,
+                    access,
+                    reorder && early.contains(rule) ? Stage.DELETE_RULES_BEFORE_USERS : usual,
+                    rule);
         }
     }
 
+    /**
+     * Returns true if the broker could be without any user and rule, and so allow everything, after
+     * some rules are removed and before any is added. A caller other than the owner keeps its own.
+     */
+    private static boolean mayOpenBroker(
+            Planner planner, AccessState access, Set<StoredRule> early) {
+        Set<String> users = access.storedUsers().keySet();
+        boolean keepsRule =
+                access.storedRules().stream()
+                        .anyMatch(it -> !early.contains(it) && !users.contains(it.roleHolder()));
+        boolean keepsUser =
+                !users.isEmpty()
+                        && (!access.declaredUsers().isEmpty()
+                                || planner.surplus(UserKind.INSTANCE, users).size() < users.size());
+        return planner.caller().owner() && !keepsRule && !keepsUser;
+    }
+
     /** The broker adds a batch atomically, and rebuilds its index of rules once for it. */
-    private void create(Planner planner, AccessState access, List<StoredRule> batch) {
+    private void create(Planner planner, AccessState access, Stage stage, List<StoredRule> batch) {
         ArrayNode body = JsonNodeFactory.instance.arrayNode();
         batch.forEach(rule -> body.add(rule.toJson()));
         access.add(
                 new Step(
-                        Stage.RULES,
+                        stage,
                         batch.stream()
                                 .map(
                                         rule ->
@@ -131,17 +186,10 @@ final class RuleKind implements Kind {
                         () -> planner.api().send("POST", "/rules", body)));
     }
 
-    private void delete(Planner planner, AccessState access, StoredRule rule) {
-        if (access.appliesToCaller(rule)) {
-            planner.warn(
-                    "rule '"
-                            + rule
-                            + "' is not declared, but stays because it applies to the caller");
-            return;
-        }
+    private void delete(Planner planner, AccessState access, Stage stage, StoredRule rule) {
         access.add(
                 new Step(
-                        rule.denies() ? Stage.DELETE_DENYING_RULES : Stage.DELETE_ALLOWING_RULES,
+                        stage,
                         List.of(
                                 planner.change(
                                         Change.Action.DELETE, this, rule.toString(), List.of())),

@@ -4,7 +4,8 @@ package io.mortise.manifest;
 
 /**
  * The stages of an apply, in their order. Denials are added before anything that grants access and
- * are removed after it, so an apply that stops halfway has no denial missing.
+ * are removed after it, so an apply that stops halfway has no denial missing. {@link RuleOrder}
+ * chooses the stages of allowing rules.
  */
 enum Stage {
     TENANTS,
@@ -18,10 +19,14 @@ enum Stage {
     POLICIES,
     /** Its steps run one at a time, because the first ones have the denials. */
     RULES,
+    /** Removes the allowing rules that a new or changed user must not have. */
+    DELETE_RULES_BEFORE_USERS,
     USERS,
     CONNECTORS,
     DELETE_CONNECTORS,
     DELETE_USERS,
+    /** Adds the allowing rules that a user must not have before it is changed or deleted. */
+    RULES_AFTER_USERS,
     DELETE_ALLOWING_RULES,
     DELETE_DENYING_RULES,
     DELETE_BINDINGS,

@@ -47,6 +47,16 @@ record StoredRule(JsonNode row) {
         return word("effect").equals("deny");
     }
 
+    boolean isForGroup() {
+        return !principal().startsWith(USER);
+    }
+
+    /** Returns true if this rule is for a user, for one of its groups, or for everyone. */
+    boolean appliesTo(String user, Set<String> groups) {
+        String name = nameIn(principal());
+        return isForGroup() ? groups.contains(name) : name.equals("*") || name.equals(user);
+    }
+
     /** Returns true if this rule can keep something out of a user's lists. Any group counts. */
     boolean mayHideFrom(String user) {
         return denies()

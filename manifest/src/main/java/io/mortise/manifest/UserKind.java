@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -125,6 +126,17 @@ final class UserKind implements Kind {
                             this,
                             name,
                             details);
+            if (!isCaller) {
+                boolean changesSecret = !user.result().path("changedSecrets").isEmpty();
+                access.order()
+                        .add(
+                                new RuleOrder.UserChange(
+                                        name,
+                                        change.action(),
+                                        changesSecret,
+                                        groupsBefore,
+                                        groups));
+            }
             access.add(
                     new Step(
                             isCaller ? Stage.CALLER : Stage.USERS,
@@ -173,6 +185,10 @@ final class UserKind implements Kind {
 
     /** Removes the role first, which would otherwise pass to the next user of that name. */
     private void delete(Planner planner, AccessState access, String name) {
+        Set<String> groups =
+                texts(Objects.requireNonNull(access.storedUsers().get(name)).path("groups"));
+        access.order()
+                .add(new RuleOrder.UserChange(name, Change.Action.DELETE, false, groups, Set.of()));
         Runnable requests =
                 () -> {
                     if (!access.roleRules(name).isEmpty()) {

@@ -583,6 +583,42 @@ final class TopologyApplyTest {
     }
 
     @Test
+    void rightsAreRevokedBeforeAUserCouldGainThemAndGrantedAfterOneLosesThem() throws IOException {
+        createTenant("between", "rules: [{principal: 'Group:old', pattern: payroll}]\n");
+        run(
+                        "apply",
+                        "users: [{name: u-leaver@$T, password: p, groups: [staff]}, {name:"
+                                + " u-joiner@$T, password: p}]")
+                .ok();
+        String text =
+                """
+                users: [{name: u-joiner@$T, groups: [old]}, {name: app@$T, role: administrator}]
+                rules: [{principal: 'Group:staff', pattern: payroll}]
+                """;
+
+        assertThat(run("apply --prune", text).ok())
+                .containsSubsequence(
+                        "- rule allow Group:old",
+                        "~ user u-joiner",
+                        "- user u-leaver",
+                        "+ rule allow Group:staff");
+    }
+
+    @Test
+    void tenantIsNeverWithoutBothUsersAndRulesDuringAnApply() throws IOException {
+        createTenant("closed", "");
+
+        assertThat(
+                        run(
+                                        "apply --prune",
+                                        "users: []\nrules: [{principal: 'User:*', pattern: t}]")
+                                .ok())
+                .containsSubsequence("+ rule", "- user");
+        assertThat(run("apply --prune", USER + "rules: []").ok())
+                .containsSubsequence("+ user", "- rule");
+    }
+
+    @Test
     void declaredTopicOfAStreamKeepsItsRetention() throws IOException {
         createTenant("retained", "queues: [{name: log, arguments: {x-queue-type: stream}}]\n");
 

@@ -4,9 +4,11 @@ package io.mortise.manifest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +30,8 @@ final class AccessState {
     private final Set<String> storedRuleIds;
     private final List<Planner.Validated> declaredUsers;
     private final Map<String, StoredRule> declaredRules = new LinkedHashMap<>();
+    private final Map<String, Resource> declarations = new HashMap<>();
+    private final CallerGroups callerGroups;
     private final RuleOrder order;
     private boolean changes;
 
@@ -44,8 +48,13 @@ final class AccessState {
                     .path("rules")
                     .valueStream()
                     .map(StoredRule::new)
-                    .forEach(it -> declaredRules.put(it.id(), it));
+                    .forEach(
+                            it -> {
+                                declaredRules.put(it.id(), it);
+                                declarations.put(it.id(), rule.resource());
+                            });
         }
+        this.callerGroups = new CallerGroups(planner, storedUsers, storedRules);
         this.order =
                 new RuleOrder(
                         Stream.concat(storedRules.stream(), declaredRules.values().stream())
@@ -100,14 +109,13 @@ final class AccessState {
 
     /** Returns true if a rule names the caller, or one of its groups. */
     boolean appliesToCaller(StoredRule rule) {
-        Caller caller = planner.caller();
         String name = StoredRule.nameIn(rule.principal());
-        if (rule.principal().startsWith(StoredRule.USER)) {
-            return caller.is(name);
-        }
-        JsonNode user = caller.owner() ? null : storedUsers.get(caller.user());
-        return user != null
-                && user.path("groups").valueStream().anyMatch(it -> it.asText().equals(name));
+        return rule.isForGroup() ? callerGroups.contains(name) : planner.caller().is(name);
+    }
+
+    /** Returns the entry of the manifest that a declared rule comes from. */
+    Resource declaration(StoredRule rule) {
+        return Objects.requireNonNull(declarations.get(rule.id()));
     }
 
     /** Adds a step that changes users or rules. */

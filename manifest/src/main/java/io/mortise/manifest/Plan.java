@@ -76,6 +76,10 @@ public final class Plan {
                     kind.plan(planner);
                 }
             }
+            if (!planner.declared(RuleKind.INSTANCE).isEmpty()
+                    || !planner.declared(UserKind.INSTANCE).isEmpty()) {
+                LockOutCheck.run(planner, AccessState.of(planner));
+            }
         } catch (ApiException refused) {
             // These two mean that the tenant's name is invalid, or that the caller may not enter
             // it.

@@ -91,7 +91,17 @@ record StoredRule(JsonNode row) {
         return rule.put("pattern", pattern).put("operation", word("operation"));
     }
 
-    private String word(String member) {
+    String pattern() {
+        return row.path("pattern").asText();
+    }
+
+    /** Returns true if the pattern is known to match a name that has the same text. */
+    boolean matchesItsOwnPattern() {
+        return !word("patternType").equals("regex") && !pattern().contains("{user}");
+    }
+
+    /** Returns a member that has an enum's value, in lower case. */
+    String word(String member) {
         return row.path(member).asText().toLowerCase(Locale.ROOT);
     }
 

@@ -5,6 +5,8 @@ package io.mortise.tests.manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -13,12 +15,14 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mortise.kernel.broker.EmbeddedBroker;
 import io.mortise.kernel.plugin.TestBundle;
 import io.mortise.manifest.client.AdminApi;
 import io.mortise.manifest.client.ApiException;
 import io.mortise.manifest.client.HttpAdminApi;
 import io.mortise.manifest.client.Login;
 import io.mortise.spi.testing.Await;
+import io.mortise.tests.login.QuickPasswords;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,11 +34,16 @@ import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** Manifests with tenants and AMQP's objects. Each test has its own tenant on one broker. */
 @SuppressWarnings("NullAway.Init")
@@ -70,6 +79,7 @@ final class TopologyApplyTest {
     private static final String NO_CHANGES = "no changes\n";
     private static final String NO_OBJECTS =
             "exchanges: []\nqueues: []\nbindings: []\npolicies: []\n";
+    private static final String TOKEN_KEY = "k".repeat(40);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir private static Path folder;
@@ -79,7 +89,15 @@ final class TopologyApplyTest {
 
     @BeforeAll
     static void start() throws Exception {
-        broker = new SharedBroker(folder, "", "protocol-amqp");
+        broker =
+                new SharedBroker(
+                        folder,
+                        EmbeddedBroker.builder(folder.resolve("data"))
+                                .config(
+                                        "plugins: {%s, auth-jwt: {secret: %s, groupsClaim: groups}}"
+                                                .formatted(QuickPasswords.SETTING, TOKEN_KEY)),
+                        "protocol-amqp",
+                        "auth-jwt");
         broker.run(
                         "apply "
                                 + broker.file(
@@ -616,6 +634,75 @@ final class TopologyApplyTest {
                 .containsSubsequence("+ rule", "- user");
         assertThat(run("apply --prune", USER + "rules: []").ok())
                 .containsSubsequence("+ user", "- rule");
+    }
+
+    @Test
+    void denialThatWouldLockTheCallerOutIsRefused() throws IOException {
+        createTenant(
+                "locked", "rules: [{effect: deny, principal: 'Group:guests', pattern: '*'}]\n");
+        String text = "topics: [{name: orders}]\nrules: [{effect: deny, %s}]";
+
+        for (String denial :
+                List.of(
+                        "principal: 'User:*', resource: all, pattern: '*'",
+                        "principal: 'User:app@$T', pattern: 'orders/#'",
+                        "principal: 'User:*', resource: user, pattern: '*', operation: alter")) {
+            assertThat(runAs("app@$T", "apply " + file(text.formatted(denial))).exits(2).err())
+                    .contains("line 2: rules[0]: ", "would lock the caller out");
+        }
+        String joins =
+                "topics: [{name: orders}]\n"
+                        + "users: [{name: app@$T, role: administrator, groups: [guests]}]";
+        assertThat(runAs("app@$T", "apply " + file(joins)).exits(2).err())
+                .contains("users[0].groups: ", "would lock the caller out");
+
+        for (String denial :
+                List.of(
+                        "principal: 'User:*', pattern: orders, operation: delete",
+                        "principal: 'User:*', pattern: 'orders/+/secret'",
+                        "principal: 'User:other', resource: all, pattern: '*'")) {
+            assertThat(runAs("app@$T", "apply " + file(text.formatted(denial))).exits(0).err())
+                    .isEmpty();
+        }
+        String remote = text.formatted("principal: 'User:*', pattern: '*', host: 10.0.0.0/8");
+        assertThat(runAs("app@$T", "apply " + file(remote)).exits(0).err())
+                .contains("also applies to the caller");
+    }
+
+    @Test
+    void pruneKeepsTheRulesOfAGroupThatATokenGivesTheCaller() throws Exception {
+        tenant = "default";
+        run(
+                        "apply",
+                        """
+                        rules:
+                          - {principal: 'Group:ci-admins', resource: user, pattern: '*'}
+                          - {principal: 'Group:ci-others', resource: user, pattern: '*'}
+                        """)
+                .ok();
+        Map<String, String> login =
+                Map.of("MORTISE_URL", url(), "MORTISE_TOKEN", token("ci", "ci-admins"));
+        String[] prune = {"apply", "--prune", broker.file("prefix: ci-\nrules: []").toString()};
+
+        Outcome pruned = Outcome.of(login, prune);
+
+        assertThat(pruned.ok())
+                .isEqualTo("- rule allow Group:ci-others all user literal *\n1 change applied\n");
+        assertThat(pruned.err()).contains("Group:ci-admins", "applies to the caller");
+    }
+
+    private static String token(String user, String group) throws GeneralSecurityException {
+        Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
+        String claims =
+                "{\"sub\": \"%s\", \"groups\": [\"%s\"], \"exp\": 4102444800}"
+                        .formatted(user, group);
+        String content =
+                base64.encodeToString("{\"alg\": \"HS256\"}".getBytes(UTF_8))
+                        + "."
+                        + base64.encodeToString(claims.getBytes(UTF_8));
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(TOKEN_KEY.getBytes(UTF_8), "HmacSHA256"));
+        return content + "." + base64.encodeToString(mac.doFinal(content.getBytes(UTF_8)));
     }
 
     @Test

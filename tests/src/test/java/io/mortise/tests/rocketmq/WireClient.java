@@ -44,7 +44,17 @@ public final class WireClient implements AutoCloseable {
     }
 
     public RemotingCommand call(RemotingCommand request) throws Exception {
+        send(request);
+        return responseTo(request);
+    }
+
+    /** Sends a request without waiting for its response. */
+    public void send(RemotingCommand request) throws IOException {
         write(request.encode().array());
+    }
+
+    /** Reads up to the response to a request, and discards other frames. */
+    public RemotingCommand responseTo(RemotingCommand request) throws Exception {
         RemotingCommand response;
         do {
             response = read();

@@ -7,8 +7,13 @@ import static io.mortise.tests.tenants.Account.asOwner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
+import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ShutdownSignalException;
 
 import io.mortise.cli.Main;
 import io.mortise.kernel.broker.EmbeddedBroker;
@@ -22,6 +27,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterAll;
@@ -30,13 +36,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Creating and deleting tenants, the names of their users, and who may enter them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -241,5 +254,134 @@ class TenantsTest {
 
         command(0, "user delete clash --tenant west");
         assertThat(call(clash, 200, "GET", "/me", "")).contains("\"tenant\":\"east\"");
+    }
+
+    /** Creates an isolated tenant, and returns its administrator. */
+    private Account tenant(String name) {
+        asOwner(broker, 200, "PUT /tenants/" + name, "");
+        return new Account("boss@" + name, name).create(broker, "administrator");
+    }
+
+    /** Starts a consumer on a new channel, and returns the reason for which the channel closes. */
+    private static CompletableFuture<ShutdownSignalException> consume(
+            Connection connection, String queue, boolean autoAck, Collection<String> received)
+            throws IOException {
+        Channel channel = connection.createChannel();
+        var closed = new CompletableFuture<ShutdownSignalException>();
+        channel.addShutdownListener(closed::complete);
+        channel.basicQos(100);
+        channel.basicConsume(
+                queue, autoAck, (_, it) -> received.add(new String(it.getBody(), UTF_8)), _ -> {});
+        return closed;
+    }
+
+    private static void publish(Channel channel, String exchange, String key, String text)
+            throws Exception {
+        channel.confirmSelect();
+        channel.basicPublish(exchange, key, null, text.getBytes(UTF_8));
+        channel.waitForConfirmsOrDie();
+    }
+
+    @Test
+    void aWithdrawnRightEndsAmqpConsumersAndLeavesTheirMessages() throws Exception {
+        Account boss = tenant("mill");
+        Account ann = new Account("ann@mill", "mill").create(broker, "none");
+        command(0, "acl add --tenant mill --user-group staff --resource all *");
+        command(0, "acl add --tenant mill --user ann@mill --resource queue kept");
+        command(0, "user groups ann@mill staff --tenant mill");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = ann.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            for (String queue : List.of("busy", "idle", "kept")) {
+                channel.queueDeclare(queue, true, false, false, Map.of());
+            }
+            channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+            var received = new CopyOnWriteArrayList<String>();
+            var ended =
+                    List.of(
+                            consume(reader, "busy", true, received),
+                            consume(reader, "idle", false, received),
+                            consume(reader, "log", false, received));
+            var kept = consume(reader, "kept", true, received);
+            publish(channel, "", "idle", "unacknowledged");
+            Await.until("the first delivery", () -> !received.isEmpty());
+
+            asOwner(broker, 200, "PUT /users/ann@mill?tenant=mill", "{'groups': []}");
+            for (String queue : List.of("busy", "log", "kept")) {
+                publish(channel, "", queue, queue);
+            }
+
+            for (var closed : ended) {
+                assertThat(closed.get(60, SECONDS))
+                        .hasMessageContaining("reply-code=403")
+                        .hasMessageContaining("read access to queue");
+            }
+            Await.until("the delivery that is still allowed", () -> received.contains("kept"));
+            assertThat(received).containsExactly("unacknowledged", "kept");
+            assertThat(kept).isNotDone();
+            var others = new CopyOnWriteArrayList<String>();
+            var _ = consume(owner, "busy", true, others);
+            var _ = consume(owner, "idle", true, others);
+            Await.until("the messages that were left", () -> others.size() == 2);
+            assertThat(others).containsExactlyInAnyOrder("busy", "unacknowledged");
+        }
+    }
+
+    @Test
+    void anOpenAmqpConnectionLosesATenantThatItsUserMayNoLongerEnter() throws Exception {
+        tenant("yard");
+        Account guest = new Account("visitor", "default").create(broker, "administrator");
+        command(0, "acl add --tenant yard --user visitor --resource all *");
+        try (Connection connection = guest.amqp(broker, "yard")) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("jobs", true, false, false, Map.of());
+            publish(channel, "", "jobs", "first");
+            var closed = consume(connection, "jobs", true, new CopyOnWriteArrayList<>());
+
+            command(0, "acl add --deny --user visitor --resource user --operation read @yard");
+
+            assertThatThrownBy(() -> publish(channel, "", "jobs", "second"))
+                    .hasMessageContaining("access to vhost 'yard' refused");
+            assertThat(closed.get(60, SECONDS)).hasMessageContaining("reply-code=403");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pop, group", "pop, topic", "pull, group"})
+    void aWaitingRocketMqRequestGetsNothingAfterItsRightIsWithdrawn(String kind, String resource)
+            throws Exception {
+        String tenant = kind + "-" + resource;
+        Account boss = tenant(tenant);
+        Account ann = new Account("ann@" + tenant, tenant).create(broker, "operator");
+        command(0, "topic create jobs --partitions 1 --tenant " + tenant);
+        int code = kind.equals("pop") ? RequestCode.POP_MESSAGE : RequestCode.PULL_MESSAGE;
+        String fields =
+                "consumerGroup=jobs topic=jobs queueId=0 maxMsgNums=1 initMode=0"
+                        + " invisibleTime=600000 queueOffset=0 sysFlag=6 subscription=*"
+                        + " commitOffset=0 subVersion=0 pollTime=%1$d suspendTimeoutMillis=%1$d";
+        try (var reader = new WireClient(broker.port("rocketmq"));
+                var other = new WireClient(broker.port("rocketmq"))) {
+            assertThat(reader.call(ann.signed(code, fields.formatted(1), "")).getCode())
+                    .isIn(ResponseCode.POLLING_TIMEOUT, ResponseCode.PULL_NOT_FOUND);
+            RemotingCommand waiting = ann.signed(code, fields.formatted(30_000), "");
+            reader.send(waiting);
+            // Requests start in order, so this response shows that the first one was authorized.
+            reader.call(ann.signed(RequestCode.GET_BROKER_CLUSTER_INFO, "", ""));
+
+            command(
+                    0,
+                    "acl add --deny --tenant %s --user %s --resource %s jobs"
+                            .formatted(tenant, ann.name(), resource));
+            asOwner(
+                    broker,
+                    200,
+                    "POST /messages?tenant=" + tenant,
+                    "{'topic': 'jobs', 'value': 'x'}");
+
+            assertThat(reader.responseTo(waiting).getCode())
+                    .isIn(ResponseCode.NO_PERMISSION, ResponseCode.PULL_NOT_FOUND);
+            assertThat(other.call(boss.signed(code, fields.formatted(30_000), "")).getCode())
+                    .isEqualTo(ResponseCode.SUCCESS);
+        }
     }
 }

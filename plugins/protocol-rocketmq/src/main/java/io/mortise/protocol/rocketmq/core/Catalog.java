@@ -80,6 +80,18 @@ public final class Catalog implements Registration {
         return topic;
     }
 
+    /**
+     * Returns a check for a request that waits for messages. It throws a {@link RefusedException}
+     * once the caller may no longer read the group or the topic. It does not keep the request in
+     * memory.
+     */
+    public Runnable consumingCheck(Caller caller, GroupId group, String topic) {
+        return () -> {
+            caller.require(Operation.READ, ResourceType.GROUP, group.name());
+            var _ = find(caller, Operation.READ, topic);
+        };
+    }
+
     private static @Nullable Topic visible(@Nullable Topic topic) {
         return topic == null || topic.internal() ? null : topic;
     }

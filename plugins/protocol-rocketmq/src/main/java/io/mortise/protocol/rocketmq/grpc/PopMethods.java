@@ -75,6 +75,7 @@ record PopMethods(Services services, RequestResolver lookups, PopQueues pop) {
             poll.invisibleFor(receive.invisibleMillis());
         }
         poll.chargedTo(request.caller().quota().consuming());
+        poll.authorizedBy(services.catalog().consumingCheck(request.caller(), group, name));
         request.call().onEnd(poll::cancel);
         pop.poll(group, topic, false, poll.attempt(receive.attemptId()));
     }

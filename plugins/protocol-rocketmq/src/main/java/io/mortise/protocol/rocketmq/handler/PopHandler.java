@@ -76,6 +76,8 @@ final class PopHandler {
                         waiting);
         waiting.open = request.connection().whileOpen(poll::giveUp);
         poll.attempt(fields.text("attemptId", "")).chargedTo(request.caller().quota().consuming());
+        poll.authorizedBy(
+                services.catalog().consumingCheck(request.caller(), group, fields.text("topic")));
         request.forgetCommand();
         queues.poll(
                 group,

@@ -18,6 +18,7 @@ import io.mortise.spi.broker.Records;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Tracing;
 import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.ResourceType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -239,6 +240,7 @@ final class Pull implements Records.Visitor {
 
     private boolean stillAllowed() {
         try {
+            request.caller().require(Operation.READ, ResourceType.GROUP, wanted.group().name());
             remoting.services().groups().requireConsuming(wanted.group());
             return partition
                     .topic()

@@ -4,6 +4,7 @@ package io.mortise.protocol.rocketmq.pop;
 
 import io.mortise.protocol.rocketmq.mapping.Filter;
 import io.mortise.spi.Refusal;
+import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.ClientQuota;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -63,6 +64,7 @@ public final class Poll {
     private final Answer answer;
     private final ScheduledFuture<?> timeout;
     private ClientQuota.Rate rate = ClientQuota.NONE.consuming();
+    private Runnable authorization = () -> {};
     private long bytes;
     private boolean done;
 
@@ -112,6 +114,27 @@ public final class Poll {
     public Poll chargedTo(ClientQuota.Rate consuming) {
         rate = consuming;
         return this;
+    }
+
+    /**
+     * Sets the check that is repeated when a message arrives, because the rules can change while
+     * the poll waits.
+     *
+     * @param check throws a {@link RefusedException} if the client may no longer consume
+     */
+    public Poll authorizedBy(Runnable check) {
+        authorization = check;
+        return this;
+    }
+
+    /** Returns the reason why the client may no longer receive messages, or null if it may. */
+    @Nullable Refusal refusal() {
+        try {
+            authorization.run();
+            return null;
+        } catch (RefusedException refused) {
+            return refused.refusal();
+        }
     }
 
     /** Runs a task when the rate has covered earlier deliveries, unless the poll has ended then. */

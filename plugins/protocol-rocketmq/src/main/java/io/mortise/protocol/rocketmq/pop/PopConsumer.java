@@ -98,7 +98,7 @@ final class PopConsumer implements QueueListener {
 
     @Override
     public boolean deliver(QueueDelivery delivery) {
-        Poll poll = polls.peek();
+        Poll poll = nextAuthorized();
         if (poll == null) {
             return false;
         }
@@ -131,6 +131,22 @@ final class PopConsumer implements QueueListener {
             filled.add(polls.remove());
         }
         return true;
+    }
+
+    /**
+     * Returns the poll that receives the next message, or null. Refuses the polls before it whose
+     * clients have lost their rights.
+     */
+    private @Nullable Poll nextAuthorized() {
+        for (Poll poll = polls.peek(); poll != null; poll = polls.peek()) {
+            Refusal refusal = poll.messages.isEmpty() ? poll.refusal() : null;
+            if (refusal == null) {
+                return poll;
+            }
+            wanted -= polls.remove().room();
+            poll.complete(refusal);
+        }
+        return null;
     }
 
     @Override

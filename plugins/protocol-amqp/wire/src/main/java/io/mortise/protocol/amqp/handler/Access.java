@@ -25,9 +25,28 @@ final class Access {
     private static final String IMPERSONATOR = VirtualHosts.TAG + "impersonator";
 
     private final Security security;
+    private final VirtualHosts hosts;
 
-    Access(Security security) {
+    Access(Security security, VirtualHosts hosts) {
         this.security = security;
+        this.hosts = hosts;
+    }
+
+    /** Checks that a user of another tenant may still enter the connection's virtual host. */
+    void entrance(ClientConnection client) {
+        long version = security.version();
+        if (client.entranceVersion() == version) {
+            return;
+        }
+        if (!client.login().equals(client.principal())
+                && hosts.enter(security, client.login(), client.host(), client.virtualHost())
+                        == null) {
+            throw new AmqpException(
+                    ReplyCode.ACCESS_REFUSED,
+                    "access to vhost '%s' refused for user '%s'"
+                            .formatted(client.virtualHost(), client.userName()));
+        }
+        client.entranceChecked(version);
     }
 
     void configureQueue(ClientConnection client, String queue) {
@@ -105,6 +124,7 @@ final class Access {
 
     private void check(
             ClientConnection client, Operation operation, ResourceType type, String name) {
+        entrance(client);
         // Rules name the default exchange as RabbitMQ's permissions do.
         String known = type == ResourceType.EXCHANGE && name.isEmpty() ? "amq.default" : name;
         if (!security.allowed(client.principal(), client.host(), operation, type, known)) {

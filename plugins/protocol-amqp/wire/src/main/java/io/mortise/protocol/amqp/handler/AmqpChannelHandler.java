@@ -117,6 +117,11 @@ public final class AmqpChannelHandler extends ChannelInboundHandlerAdapter
         handlers.connection().release(connection);
     }
 
+    @Override
+    public void checkRights() {
+        handlers.consumerRights().enforce(connection);
+    }
+
     // Frames
 
     private void readHeader(ByteBuf in) {

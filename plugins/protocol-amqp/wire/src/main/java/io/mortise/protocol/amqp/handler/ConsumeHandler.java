@@ -35,6 +35,7 @@ import java.util.random.RandomGenerator;
 final class ConsumeHandler {
     private final VirtualHosts hosts;
     private final Access access;
+    private final ConsumerRights rights;
     private final Messages messages;
     private final Tracing tracing;
     private final Clock clock;
@@ -42,9 +43,15 @@ final class ConsumeHandler {
     private final OutboundMapping mapping = new OutboundMapping();
 
     ConsumeHandler(
-            VirtualHosts hosts, Access access, Broker broker, Clock clock, RandomGenerator random) {
+            VirtualHosts hosts,
+            Access access,
+            ConsumerRights rights,
+            Broker broker,
+            Clock clock,
+            RandomGenerator random) {
         this.hosts = hosts;
         this.access = access;
+        this.rights = rights;
         this.messages = broker.messages();
         this.tracing = broker.tracing();
         this.clock = clock;
@@ -129,10 +136,11 @@ final class ConsumeHandler {
         ConsumerSpec spec =
                 new ConsumerSpec(client.loop().executor(), prefetch, priority, !method.noAck());
         if (stream != null) {
-            stream.begin(messages, channel, consumer, queue, spec, mapping, tracing);
+            stream.begin(messages, channel, consumer, queue, spec, rights, mapping, tracing);
         } else {
             Deliveries deliveries =
-                    new Deliveries(channel, consumer, queue, timeoutMillis, mapping, tracing);
+                    new Deliveries(
+                            channel, consumer, queue, timeoutMillis, rights, mapping, tracing);
             consumer.attach(queue.queue().consume(spec, deliveries), deliveries);
         }
         channel.add(consumer);
@@ -226,7 +234,7 @@ final class ConsumeHandler {
                 new ChannelConsumer(
                         "", queue.name(), ConsumerTerms.taking(settles), flow, () -> {});
         ConsumerSpec spec = new ConsumerSpec(channel.connection().loop().executor(), 0, 0, settles);
-        GetDelivery gets = new GetDelivery(channel, taker, queue, mapping, tracing);
+        GetDelivery gets = new GetDelivery(channel, taker, queue, rights, mapping, tracing);
         taker.attach(queue.queue().consume(spec, gets), gets);
         channel.addTaker(taker);
         return gets;

@@ -30,6 +30,7 @@ class Deliveries implements QueueListener {
     private final long ownTimeoutMillis;
     private final OutboundMapping mapping;
     private final Tracing tracing;
+    private final ConsumerRights rights;
 
     /**
      * Creates the listener for one consumer.
@@ -42,6 +43,7 @@ class Deliveries implements QueueListener {
             ChannelConsumer consumer,
             DeclaredQueue queue,
             long ownTimeoutMillis,
+            ConsumerRights rights,
             OutboundMapping mapping,
             Tracing tracing) {
         this.channel = channel;
@@ -51,6 +53,7 @@ class Deliveries implements QueueListener {
         this.ownTimeoutMillis = ownTimeoutMillis;
         this.mapping = mapping;
         this.tracing = tracing;
+        this.rights = rights;
     }
 
     ClientChannel channel() {
@@ -62,18 +65,19 @@ class Deliveries implements QueueListener {
     }
 
     /**
-     * Returns true if the connection is writable and within its tenant's rate, and the channel's
-     * prefetch window has room.
+     * Returns true if the connection is writable and within its tenant's rate, the channel's
+     * prefetch window has room, and the user may still read the queue.
      */
-    boolean hasRoom() {
+    boolean canDeliver() {
         return channel.connection().outbox().isWritable()
                 && !channel.connection().quota().holdsDeliveries()
-                && channel.hasRoom();
+                && channel.hasRoom()
+                && rights.mayDeliver(channel, consumer);
     }
 
     @Override
     public boolean deliver(QueueDelivery delivery) {
-        if (!channel.isOpen() || !hasRoom()) {
+        if (!channel.isOpen() || !canDeliver()) {
             channel.refused(consumer);
             return false;
         }

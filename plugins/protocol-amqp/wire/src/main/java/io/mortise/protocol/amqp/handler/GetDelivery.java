@@ -23,9 +23,10 @@ final class GetDelivery extends Deliveries {
             ClientChannel channel,
             ChannelConsumer taker,
             DeclaredQueue queue,
+            ConsumerRights rights,
             OutboundMapping mapping,
             Tracing tracing) {
-        super(channel, taker, queue, -1, mapping, tracing);
+        super(channel, taker, queue, -1, rights, mapping, tracing);
     }
 
     /**
@@ -39,9 +40,9 @@ final class GetDelivery extends Deliveries {
         consumer().consumer().take();
     }
 
-    /** Returns true, because prefetch limits do not apply to basic.get. */
+    /** Returns true, because basic.get has no prefetch limit and each request is authorized. */
     @Override
-    boolean hasRoom() {
+    boolean canDeliver() {
         return true;
     }
 

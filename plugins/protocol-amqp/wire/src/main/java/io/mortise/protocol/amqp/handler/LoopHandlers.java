@@ -19,6 +19,7 @@ public final class LoopHandlers implements ServedLoops.Member {
     private final ChannelHandler channel;
     private final PublishHandler publish;
     private final EarlierWork earlierWork;
+    private final ConsumerRights consumerRights;
 
     public LoopHandlers(
             ConnectionLoop loop,
@@ -29,7 +30,8 @@ public final class LoopHandlers implements ServedLoops.Member {
             RandomGenerator random) {
         this.loop = loop;
         this.settings = settings;
-        Access access = new Access(broker.security());
+        Access access = new Access(broker.security(), hosts);
+        this.consumerRights = new ConsumerRights(access);
         this.connection = new ConnectionHandler(broker, hosts, settings);
         this.publish = new PublishHandler(hosts, access, clock);
         this.earlierWork = new EarlierWork(hosts);
@@ -37,7 +39,7 @@ public final class LoopHandlers implements ServedLoops.Member {
                 new ChannelHandler(
                         new ExchangeHandler(hosts, access),
                         new QueueHandler(hosts, access, random),
-                        new ConsumeHandler(hosts, access, broker, clock, random),
+                        new ConsumeHandler(hosts, access, consumerRights, broker, clock, random),
                         new TransactionHandler(publish));
     }
 
@@ -61,6 +63,10 @@ public final class LoopHandlers implements ServedLoops.Member {
 
     PublishHandler publish() {
         return publish;
+    }
+
+    ConsumerRights consumerRights() {
+        return consumerRights;
     }
 
     EarlierWork earlierWork() {

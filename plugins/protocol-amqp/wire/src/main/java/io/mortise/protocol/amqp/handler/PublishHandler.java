@@ -339,6 +339,7 @@ final class PublishHandler {
         VirtualHost host = hosts.of(client.principal().tenant());
         long table = host.table().version();
         long rules = access.version();
+        access.entrance(client);
         int slot = slot(method);
         Known found = known[slot];
         if (found != null

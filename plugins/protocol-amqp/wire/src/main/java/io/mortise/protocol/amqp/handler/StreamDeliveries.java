@@ -46,9 +46,10 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
             DeclaredQueue queue,
             int prefetch,
             StreamFilter filter,
+            ConsumerRights rights,
             OutboundMapping mapping,
             Tracing tracing) {
-        super(channel, consumer, queue, -1, mapping, tracing);
+        super(channel, consumer, queue, -1, rights, mapping, tracing);
         this.prefetch = prefetch;
         this.filter = filter;
         this.mapping = mapping;
@@ -73,13 +74,13 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
     }
 
     @Override
-    boolean hasRoom() {
-        return super.hasRoom() && consumer().unsettled() < prefetch;
+    boolean canDeliver() {
+        return super.canDeliver() && consumer().unsettled() < prefetch;
     }
 
     @Override
     public boolean deliver(StoredMessage message) {
-        if (!channel().isOpen() || !hasRoom()) {
+        if (!channel().isOpen() || !canDeliver()) {
             channel().refused(consumer());
             return false;
         }

@@ -61,11 +61,19 @@ record StreamReading(Partition log, StreamStart start, StreamFilter filter) {
             ChannelConsumer consumer,
             DeclaredQueue queue,
             ConsumerSpec spec,
+            ConsumerRights rights,
             OutboundMapping mapping,
             Tracing tracing) {
         StreamDeliveries deliveries =
                 new StreamDeliveries(
-                        channel, consumer, queue, spec.prefetch(), filter, mapping, tracing);
+                        channel,
+                        consumer,
+                        queue,
+                        spec.prefetch(),
+                        filter,
+                        rights,
+                        mapping,
+                        tracing);
         consumer.attach(deliveries, deliveries);
         deliveries.begin(queue.queue().consume(spec, deliveries), messages, log, start);
     }

@@ -77,6 +77,9 @@ public final class ClientConnection extends OpenConnection {
     private long receivedBytes;
     private long reads;
     private int patienceSeconds = CLOSE_SECONDS;
+    private int nextSecondTick;
+    private long entranceVersion = -1;
+    private long consumersVersion = -1;
 
     /** Callbacks to the connection's handler. */
     public interface Events {
@@ -85,6 +88,9 @@ public final class ClientConnection extends OpenConnection {
 
         /** Called when the connection has ended or is closing, to release its resources. */
         void ended();
+
+        /** Called twice a second while the connection is open, to end what is no longer allowed. */
+        void checkRights();
     }
 
     public ClientConnection(Connection connection, ConnectionLoop loop, Events events) {
@@ -101,7 +107,8 @@ public final class ClientConnection extends OpenConnection {
         this.memory = new ConnectionMemory(this, loop.usage().memory(), loop.usage().overdraft());
         this.quota = new ConnectionQuota(this, ClientQuota.NONE);
         loop.add(this);
-        loop.wheel().schedule(this, loop.wheel().now() + ConnectionLoop.TICKS_PER_SECOND);
+        nextSecondTick = loop.wheel().now() + ConnectionLoop.TICKS_PER_SECOND;
+        loop.wheel().schedule(this, loop.wheel().now() + 1);
     }
 
     /** The lifecycle states of a connection. */
@@ -257,6 +264,28 @@ public final class ClientConnection extends OpenConnection {
     /** Returns the client's work that is not yet visible in the queues. */
     public PendingWork underWay() {
         return underWay;
+    }
+
+    // Rights
+
+    /**
+     * Returns the version of the rules that last admitted the client to its virtual host, or -1.
+     */
+    public long entranceVersion() {
+        return entranceVersion;
+    }
+
+    public void entranceChecked(long rulesVersion) {
+        entranceVersion = rulesVersion;
+    }
+
+    /** Returns the version of the rules against which all consumers were last checked, or -1. */
+    public long consumersVersion() {
+        return consumersVersion;
+    }
+
+    public void consumersChecked(long rulesVersion) {
+        consumersVersion = rulesVersion;
     }
 
     // The handshake
@@ -547,8 +576,14 @@ public final class ClientConnection extends OpenConnection {
 
     @Override
     protected int due(int now) {
-        tick();
-        return now + ConnectionLoop.TICKS_PER_SECOND;
+        if (isOpen()) {
+            events.checkRights();
+        }
+        if (now - nextSecondTick >= 0) {
+            nextSecondTick = now + ConnectionLoop.TICKS_PER_SECOND;
+            tick();
+        }
+        return now + 1;
     }
 
     /** Checks timeouts and sends heartbeats. Called once a second. */

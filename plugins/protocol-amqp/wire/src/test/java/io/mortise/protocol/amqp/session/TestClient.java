@@ -64,6 +64,9 @@ public final class TestClient {
         public void readable() {}
 
         @Override
+        public void checkRights() {}
+
+        @Override
         public void ended() {
             ended++;
         }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -27,6 +28,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -382,6 +385,68 @@ class TenantsTest {
                     .isIn(ResponseCode.NO_PERMISSION, ResponseCode.PULL_NOT_FOUND);
             assertThat(other.call(boss.signed(code, fields.formatted(30_000), "")).getCode())
                     .isEqualTo(ResponseCode.SUCCESS);
+        }
+    }
+
+    @Test
+    void aNewTenantInheritsNothingFromADeletedOneOfItsName() throws Exception {
+        Account root = new Account("root4", "default").create(broker, "administrator");
+        Account boss = tenant("farm");
+        String bridge = "$SYS/broker/connection/barn/state";
+        try (Device device = boss.mqtt(broker, "gate")) {
+            retain(device, "config/door", "old");
+            retain(device, "config/window", "old");
+            retain(device, bridge, "old");
+        }
+        try (Connection connection = boss.amqp(broker)) {
+            connection.createChannel().exchangeBind("amq.fanout", "amq.direct", "key");
+        }
+        String permission = "{'exchange': 'amq.direct', 'write': '', 'read': ''}";
+        call(root, 201, "PUT", "/api/topic-permissions/farm/root4", permission);
+        assertThat(rocketMq(boss, RequestCode.PUT_KV_CONFIG, "namespace=n key=k value=v"))
+                .isEqualTo(ResponseCode.SUCCESS);
+        Map<String, Object> transactional = boss.kafka(broker, "PLAIN");
+        transactional.put("transactional.id", "harvest");
+        try (var producer =
+                new KafkaProducer<>(
+                        transactional, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+        }
+        call(boss, 200, "DELETE", "/sessions/gate", "");
+        call(boss, 200, "DELETE", "/topics/config", "");
+        command(0, "user role boss@farm none --tenant farm");
+        command(0, "user delete boss@farm --tenant farm");
+
+        command(0, "tenant delete farm");
+        tenant("farm");
+
+        try (Device device = boss.mqtt(broker, "gate")) {
+            retain(device, "config/door", "new");
+            device.subscribe("#").subscribe(bridge).publish("config/end", "end");
+            assertThat(device.receiveUntil("end")).containsExactly("new", "end");
+        }
+        assertThat(call(root, 200, "GET", "/api/bindings/farm", "")).isEqualTo("[]");
+        assertThat(call(root, 200, "GET", "/api/topic-permissions", "")).doesNotContain("farm");
+        assertThat(rocketMq(boss, RequestCode.GET_KV_CONFIG, "namespace=n key=k"))
+                .isEqualTo(ResponseCode.QUERY_NOT_FOUND);
+        try (Admin admin = Admin.create(boss.kafka(broker, "PLAIN"))) {
+            assertThat(admin.listTransactions().all().get()).isEmpty();
+        }
+    }
+
+    private static void retain(Device device, String topic, String text) {
+        device.client()
+                .publishWith()
+                .topic(topic)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .retain(true)
+                .payload(text.getBytes(UTF_8))
+                .send();
+    }
+
+    private int rocketMq(Account account, int code, String fields) throws Exception {
+        try (var wire = new WireClient(broker.port("rocketmq"))) {
+            return wire.call(account.signed(code, fields, "")).getCode();
         }
     }
 }

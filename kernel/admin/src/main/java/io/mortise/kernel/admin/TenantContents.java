@@ -4,26 +4,36 @@ package io.mortise.kernel.admin;
 
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.queue.QueueRegistry;
+import io.mortise.kernel.session.RetainedDirectory;
 import io.mortise.kernel.session.SessionDirectory;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ConsumerGroups;
 import io.mortise.spi.protocol.ProtocolExchanges;
+import io.mortise.spi.protocol.TenantSettings;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what a tenant contains. The results are keyed by the names that the API uses. */
+/**
+ * What a tenant contains. Its contents are counted, under the names that the API uses, and prevent
+ * its deletion. Its remaining state is removed with it.
+ */
 public final class TenantContents {
     /** The prefix of the exchanges that every tenant has (AMQP 0-9-1, section 3.1.10). */
     private static final String PREDECLARED = "amq.";
 
     private final SessionDirectory sessions;
     private final QueueRegistry queues;
+    private final RetainedDirectory retained;
     private final RunningProtocols protocols;
 
     public TenantContents(
-            SessionDirectory sessions, QueueRegistry queues, RunningProtocols protocols) {
+            SessionDirectory sessions,
+            QueueRegistry queues,
+            RetainedDirectory retained,
+            RunningProtocols protocols) {
+        this.retained = retained;
         this.sessions = sessions;
         this.queues = queues;
         this.protocols = protocols;
@@ -49,6 +59,14 @@ public final class TenantContents {
                         .filter(it -> it.tenant().equals(tenant))
                         .count());
         return counts;
+    }
+
+    /**
+     * Removes the state of an empty tenant that a later tenant of its name would inherit. Blocks.
+     */
+    void removeRemainingState(TenantId tenant) {
+        retained.deleteAll(tenant);
+        protocols.with(TenantSettings.class).values().forEach(it -> it.removeSettings(tenant));
     }
 
     /** Counts all contents. Blocks. */

@@ -12,7 +12,6 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ProtocolExchanges;
-import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.runtime.Clock;
 import io.mortise.spi.security.Operation;
 
@@ -255,7 +254,8 @@ public final class TenantRoutes {
         requireEmpty(id, contents.count(metadata.image(), id));
         if (tenants.isIsolated(id) && !declared().contains(id)) {
             // Removed first, so that the deletion can be repeated after a failure.
-            protocols.with(TenantSettings.class).values().forEach(it -> it.removeSettings(id));
+            tenants.removeGroupsOfLogins(id).toCompletableFuture().join();
+            contents.removeRemainingState(id);
         }
         // Checked again, so that a new user or rule cannot end up in a tenant that is not isolated.
         boolean deleted =

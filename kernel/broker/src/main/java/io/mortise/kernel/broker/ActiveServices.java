@@ -335,7 +335,8 @@ final class ActiveServices {
                 admin,
                 metadata,
                 protocols,
-                new TenantContents(sessions.directory(), queues, protocols),
+                new TenantContents(
+                        sessions.directory(), queues, sessions.retainedDirectory(), protocols),
                 closings.add(
                         new QuotaUsage(quotas, metadata, topics, scheduler), QuotaUsage::close),
                 clock);

@@ -18,6 +18,7 @@ import io.mortise.spi.security.Principal;
 import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -75,6 +76,23 @@ record Membership(List<String> groups, String source, boolean revoked) {
         return find(image, user) == null
                 ? List.of()
                 : List.of(new DefinitionRemoved(OWNER, name(user)));
+    }
+
+    /** Returns the records that remove up to {@code max} of a tenant's memberships from logins. */
+    static List<MetadataRecord> removalOfExternal(MetadataImage image, TenantId tenant, int max) {
+        String prefix = tenant.name() + "/";
+        List<MetadataRecord> records = new ArrayList<>();
+        image.definitions()
+                .forEach(
+                        (key, text) -> {
+                            if (records.size() < max
+                                    && key.plugin().equals(OWNER)
+                                    && key.name().startsWith(prefix)
+                                    && parse(text).isExternal()) {
+                                records.add(new DefinitionRemoved(OWNER, key.name()));
+                            }
+                        });
+        return records;
     }
 
     private static String name(Principal user) {

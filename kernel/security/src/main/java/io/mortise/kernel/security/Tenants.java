@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -34,6 +35,8 @@ public final class Tenants {
     private static final String OWNER = "$tenants";
 
     static final int MAX_TENANTS = 1_000;
+
+    private static final int MAX_REMOVALS_PER_CHANGE = 500;
 
     private final Metadata metadata;
 
@@ -159,6 +162,25 @@ public final class Tenants {
                             ? new Change<>(List.of(), false)
                             : new Change<>(List.of(new DefinitionRemoved(OWNER, id.name())), true);
                 });
+    }
+
+    /**
+     * Removes the groups that logins gave to the users of a tenant, which disconnects these users.
+     */
+    public CompletionStage<Void> removeGroupsOfLogins(TenantId id) {
+        return metadata.<Boolean>change(
+                        image -> {
+                            List<MetadataRecord> removals =
+                                    Membership.removalOfExternal(
+                                            image, id, MAX_REMOVALS_PER_CHANGE);
+                            return new Change<>(
+                                    removals, removals.size() < MAX_REMOVALS_PER_CHANGE);
+                        })
+                .thenCompose(
+                        done ->
+                                done
+                                        ? CompletableFuture.completedFuture(null)
+                                        : removeGroupsOfLogins(id));
     }
 
     private static @Nullable String text(MetadataImage image, TenantId id) {

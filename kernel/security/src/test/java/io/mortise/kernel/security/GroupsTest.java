@@ -457,4 +457,18 @@ class GroupsTest extends SecurityFixture {
             assertThat(byCertificate("default", name)).isEqualTo("refused");
         }
     }
+
+    @Test
+    void theGroupsOfLoginsAreRemovedForOneTenant() {
+        var acme = new TenantId("acme");
+        for (int i = 0; i < 501; i++) {
+            byCertificate("acme", "device" + i);
+        }
+        byCertificate("acme2", "ann");
+
+        done(security.tenants().removeGroupsOfLogins(acme));
+
+        assertThat(revoked).hasSize(501).allMatch(it -> it.tenant().equals(acme));
+        assertThat(security.memberships().externalCount()).isOne();
+    }
 }

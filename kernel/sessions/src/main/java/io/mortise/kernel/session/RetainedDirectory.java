@@ -121,6 +121,16 @@ public final class RetainedDirectory {
         return deleted;
     }
 
+    /**
+     * Deletes the retained messages and the states of bridges of a tenant that is being deleted.
+     *
+     * @throws RefusedException if a deletion cannot be stored
+     */
+    public void deleteAll(TenantId tenant) {
+        delete(tenant, new AddressFilter("#"), _ -> true);
+        store.removeBridgeStates(tenant);
+    }
+
     private void delete(List<RetainedMessage> messages) {
         var outcome = new CompletableFuture<@Nullable Refusal>();
         turn.loop()

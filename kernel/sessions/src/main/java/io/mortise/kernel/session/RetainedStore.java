@@ -93,6 +93,10 @@ final class RetainedStore implements RetainedSink {
         return sys.retainBridgeState(tenant, message);
     }
 
+    void removeBridgeStates(TenantId tenant) {
+        sys.removeBridgeStates(tenant);
+    }
+
     @Override
     public boolean retainsDelayed() {
         return metadata.retainsDelayed();

@@ -97,6 +97,17 @@ public final class SysTopics {
         return null;
     }
 
+    /** Removes the states of all bridges of a tenant other than the default one. */
+    synchronized void removeBridgeStates(TenantId tenant) {
+        String from = null;
+        do {
+            RetainedIndex.Page page = index.all(tenant, from, 0);
+            page.messages().forEach(state -> index.remove(state.key));
+            from = page.next();
+        } while (from != null);
+        bridgeStates.remove(tenant);
+    }
+
     /** Returns true if a message is a {@code $SYS} message. */
     static boolean made(RetainedMessage message) {
         return message.partition().equals(NO_LOG);

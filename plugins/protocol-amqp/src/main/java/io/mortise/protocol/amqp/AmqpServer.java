@@ -192,6 +192,7 @@ final class AmqpServer
 
     @Override
     public void removeSettings(TenantId tenant) {
+        hosts.removeRemainingState(tenant);
         usage.limits().removeAll(Limits.Subject.VIRTUAL_HOST, VirtualHosts.name(tenant));
     }
 

@@ -131,6 +131,7 @@ final class KafkaServer
     public void removeSettings(TenantId tenant) {
         listener.quotas().removeAll(tenant);
         groups.configs().removeAll(tenant);
+        transactions.remove(tenant);
     }
 
     @Override

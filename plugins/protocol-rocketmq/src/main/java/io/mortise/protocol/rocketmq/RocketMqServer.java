@@ -20,6 +20,7 @@ import io.mortise.spi.protocol.ConsumerGroupChanges;
 import io.mortise.spi.protocol.ListenerSpec;
 import io.mortise.spi.protocol.Protocol;
 import io.mortise.spi.protocol.ProtocolContext;
+import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.protocol.TopicNaming;
 
 import java.util.Collection;
@@ -28,7 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** A running instance of the plugin, which owns the listeners and client connections. */
-final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNaming {
+final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNaming, TenantSettings {
     private static final int DEFAULT_PORT = 9876;
 
     /** Clients with {@code vipChannelEnabled} connect two ports below the broker's address. */
@@ -73,6 +74,11 @@ final class RocketMqServer implements Protocol, ConsumerGroupChanges, TopicNamin
             parts.close();
             throw refused;
         }
+    }
+
+    @Override
+    public void removeSettings(TenantId tenant) {
+        handlers.removeSettings(tenant);
     }
 
     private void accept(Connection accepted) {

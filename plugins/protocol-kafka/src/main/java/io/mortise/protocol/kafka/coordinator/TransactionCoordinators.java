@@ -98,6 +98,15 @@ public final class TransactionCoordinators implements AutoCloseable {
         return context.broker().topics().find(tenant, STATE_TOPIC) != null;
     }
 
+    /** Deletes a tenant's state topic, which stops its coordinator. Blocks. */
+    public void remove(TenantId tenant) {
+        Topics all = context.broker().topics();
+        Topic topic = all.find(tenant, STATE_TOPIC);
+        if (topic != null) {
+            all.delete(topic.id()).toCompletableFuture().join();
+        }
+    }
+
     /** Returns the owners of a tenant's unfinished transactions. The future never fails. */
     public CompletableFuture<Map<Long, Owner>> owners(TenantId tenant) {
         Transactions transactions = running.get(tenant);

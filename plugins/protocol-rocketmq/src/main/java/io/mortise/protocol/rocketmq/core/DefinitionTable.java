@@ -83,6 +83,11 @@ public final class DefinitionTable<V> implements Registration {
                 .thenCompose(replaced -> replaced ? completedFuture(null) : put(key, text));
     }
 
+    /** Removes the entries whose keys begin with {@code start}. Blocks until that is durable. */
+    public void removeBelow(String start) {
+        below(start).keySet().forEach(key -> put(start + key, null).toCompletableFuture().join());
+    }
+
     /** Like {@link #put}, but does nothing if the entry exists. */
     public CompletionStage<?> putIfAbsent(String key, String text) {
         return definitions.replace(prefix + key, null, text);

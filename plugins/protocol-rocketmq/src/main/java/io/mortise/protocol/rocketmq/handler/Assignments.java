@@ -13,6 +13,7 @@ import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -46,6 +47,11 @@ final class Assignments implements Registration {
                                         modes.below(key(group, "")).keySet().stream()
                                                 .map(topic -> modes.put(key(group, topic), null))
                                                 .toList()));
+    }
+
+    /** Removes the request modes of a tenant, which can be set without a group. Blocks. */
+    void removeSettings(TenantId tenant) {
+        modes.removeBelow(tenant + "/");
     }
 
     private static String key(GroupId group, String topic) {

@@ -8,6 +8,7 @@ import io.mortise.protocol.rocketmq.session.Handler;
 import io.mortise.protocol.rocketmq.session.Rejection;
 import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -187,6 +188,12 @@ public final class Handlers implements Handler, Registration {
             case 301, 302 -> "filter classes are not supported; use tags or SQL92";
             default -> "docs/conformance/rocketmq.md lists the supported requests";
         };
+    }
+
+    /** Removes the settings of a tenant that is being deleted. Blocks. */
+    public void removeSettings(TenantId tenant) {
+        names.removeSettings(tenant);
+        assignments.removeSettings(tenant);
     }
 
     @Override

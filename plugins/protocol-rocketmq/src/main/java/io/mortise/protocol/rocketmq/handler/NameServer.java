@@ -15,6 +15,7 @@ import io.mortise.protocol.rocketmq.session.Request;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.security.Operation;
@@ -49,6 +50,11 @@ final class NameServer implements Registration {
         this.services = remoting.services();
         this.values =
                 new DefinitionTable<>(services.context().definitions(), "kv/", Function.identity());
+    }
+
+    /** Removes the config items of a tenant. Blocks. */
+    void removeSettings(TenantId tenant) {
+        values.removeBelow(tenant + "/");
     }
 
     static String replyTopic(RocketMqSettings settings) {

@@ -8,7 +8,6 @@ import io.mortise.protocol.amqp.host.DeclaredQueue;
 import io.mortise.protocol.amqp.host.HostMetadata;
 import io.mortise.protocol.amqp.host.Policies;
 import io.mortise.protocol.amqp.host.Policy;
-import io.mortise.protocol.amqp.host.TopicPermission;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.management.Permissions.Permission;
@@ -180,9 +179,7 @@ final class HostRoutes {
             permissions.remove(tenant, permission.user());
         }
         VirtualHost host = hosts.of(tenant);
-        for (TopicPermission permission : host.topicPermissions().all()) {
-            await(host.topicPermissions().remove(permission.user(), permission.exchange()));
-        }
+
         for (DeclaredQueue queue : QueueRoutes.all(host)) {
             await(host.delete(queue, false, false, HERE));
         }
@@ -196,6 +193,7 @@ final class HostRoutes {
                 await(host.deleteExchange(exchange.name(), HERE));
             }
         }
+        hosts.removeRemainingState(tenant);
         String name = VirtualHosts.name(tenant);
         inside.usage().limits().removeAll(Subject.VIRTUAL_HOST, name);
         for (Topic topic : inside.broker().topics().all(tenant)) {

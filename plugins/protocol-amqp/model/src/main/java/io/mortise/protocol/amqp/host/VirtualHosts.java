@@ -213,6 +213,21 @@ public final class VirtualHosts implements AutoCloseable {
         return declared.replace(tenant, metadata);
     }
 
+    /**
+     * Removes the state that outlasts a virtual host's queues and exchanges: the bindings between
+     * predeclared exchanges, and the topic permissions. Blocks until the removal is committed.
+     */
+    public void removeRemainingState(TenantId tenant) {
+        VirtualHost host = of(tenant);
+        for (Binding binding : host.table().bindings()) {
+            host.unbind(binding, Runnable::run).toCompletableFuture().join();
+        }
+        TopicPermissions permissions = host.topicPermissions();
+        for (TopicPermission it : permissions.all()) {
+            permissions.remove(it.user(), it.exchange()).toCompletableFuture().join();
+        }
+    }
+
     /** Removes an empty virtual host, and blocks until the removal is committed. */
     public void forget(TenantId tenant) throws InterruptedException {
         declared.replace(tenant, null).toCompletableFuture().join();

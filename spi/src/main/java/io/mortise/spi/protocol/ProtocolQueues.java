@@ -4,6 +4,7 @@ package io.mortise.spi.protocol;
 
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -12,6 +13,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Optionally implemented by a {@link Protocol} whose clients declare queues, so that the
@@ -37,6 +39,16 @@ public interface ProtocolQueues {
      */
     default @Nullable String topicOfQueue(TenantId tenant, String queue) {
         return null;
+    }
+
+    /**
+     * Returns a test for the messages that a user may see in a queue that it may read. The test
+     * receives borrowed messages, and is used by one thread.
+     *
+     * @param host the user's address
+     */
+    default Predicate<StoredMessage> readableBy(Principal user, String host) {
+        return _ -> true;
     }
 
     /**

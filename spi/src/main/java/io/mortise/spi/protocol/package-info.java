@@ -5,7 +5,7 @@
  * and passes accepted channels to the plugins.
  */
 @NullMarked
-@Version("0.1.7")
+@Version("0.1.8")
 @Export
 package io.mortise.spi.protocol;
 

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A queue of the messages that were published while one of its filters matched them. Each message
@@ -64,6 +65,19 @@ public interface Queue {
      * QueueListener#closed} is called if the consumer is refused or the queue becomes unavailable.
      */
     QueueConsumer consume(ConsumerSpec spec, QueueListener listener);
+
+    /**
+     * Like {@link #consume}, for a consumer that may read only some of the messages. The others
+     * stay in the queue for other consumers, and do not hold back later messages. They are tested
+     * again when the {@linkplain io.mortise.spi.security.Security#version access rules change}.
+     *
+     * @param readable tests a borrowed message. It is called on a thread of the broker, never
+     *     concurrently, and must neither block nor throw
+     */
+    default QueueConsumer consumeReadable(
+            ConsumerSpec spec, QueueListener listener, Predicate<StoredMessage> readable) {
+        return consume(spec, listener); // default for a broker without access rules
+    }
 
     /**
      * Attaches a consumer to the dead messages of a queue that {@linkplain QueueOptions#keepsDead

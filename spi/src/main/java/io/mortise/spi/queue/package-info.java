@@ -6,7 +6,7 @@
  * This package uses Netty's buffers.
  */
 @NullMarked
-@Version("0.3.4")
+@Version("0.3.5")
 @Export
 package io.mortise.spi.queue;
 

@@ -12,6 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The kernel's authentication and authorization services for protocol plugins. Methods may be
@@ -139,6 +140,26 @@ public interface Security {
      */
     default boolean allowed(Client client, Operation operation, ResourceType type, String name) {
         return allowed(client.principal(), client.host(), operation, type, name);
+    }
+
+    /**
+     * Returns a test for the names on which a rule explicitly denies an operation. Use it where the
+     * right to one resource gives access to another, such as a queue to the messages of a topic:
+     * the second needs no rule that allows, but a denial still wins.
+     *
+     * <p>The test is thread-safe, and valid as long as {@link #version} is unchanged. Creating it
+     * compiles the principal's denials, so keep it.
+     *
+     * @param counted selects the deny rules that count
+     * @return null if no such rule applies to the principal
+     */
+    default @Nullable Predicate<String> denials(
+            Principal principal,
+            String host,
+            Operation operation,
+            ResourceType type,
+            Predicate<AccessRule> counted) {
+        return null; // default for a broker without access rules
     }
 
     /**

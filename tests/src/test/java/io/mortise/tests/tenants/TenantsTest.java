@@ -14,6 +14,7 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
 
 import io.mortise.cli.Main;
@@ -48,6 +49,7 @@ import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -447,6 +449,92 @@ class TenantsTest {
     private int rocketMq(Account account, int code, String fields) throws Exception {
         try (var wire = new WireClient(broker.port("rocketmq"))) {
             return wire.call(account.signed(code, fields, "")).getCode();
+        }
+    }
+
+    /** Gets the messages of a queue until none is left for the channel's user. */
+    private static List<String> drain(Channel channel, String queue) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (GetResponse it; (it = channel.basicGet(queue, true)) != null; ) {
+            texts.add(new String(it.getBody(), UTF_8));
+        }
+        return texts;
+    }
+
+    @Test
+    void aDeniedTopicIsNotReadThroughAQueue() throws Exception {
+        Account boss = tenant("bank");
+        Account bob = new Account("bob@bank", "bank").create(broker, "none");
+        command(0, "acl add --tenant bank --user bob@bank --resource queue *");
+        command(0, "acl add --tenant bank --user bob@bank --resource exchange *");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = bob.amqp(broker);
+                Device device = boss.mqtt(broker, "clerk")) {
+            Channel channel = reader.createChannel();
+            for (String queue : List.of("direct", "copies", "dead")) {
+                channel.queueDeclare(queue, true, false, false, Map.of());
+            }
+            Map<String, Object> expiring =
+                    Map.of(
+                            "x-message-ttl", 0,
+                            "x-dead-letter-exchange", "",
+                            "x-dead-letter-routing-key", "dead");
+            channel.queueDeclare("expiring", true, false, false, expiring);
+            channel.queueDeclare("log", true, false, false, Map.of("x-queue-type", "stream"));
+            channel.queueBind("direct", "amq.topic", "payroll.#");
+            channel.queueBind("expiring", "amq.topic", "payroll.#");
+            channel.queueBind("copies", "amq.topic", "#");
+            channel.queueBind("log", "amq.topic", "#");
+
+            command(
+                    0,
+                    "acl add --deny --tenant bank --user bob@bank --operation read payroll/may/#");
+            Channel others = owner.createChannel();
+            device.publish("payroll/may", "secret of MQTT");
+            publish(others, "amq.topic", "payroll.may", "secret of AMQP");
+            publish(others, "amq.topic", "payroll.dates", "open");
+
+            assertThat(call(bob, 200, "GET", "/queues/copies/messages", ""))
+                    .contains("open")
+                    .doesNotContain("secret");
+            assertThat(drain(channel, "direct")).containsExactly("open");
+            assertThat(drain(channel, "copies")).containsExactly("open");
+            var letters = new CopyOnWriteArrayList<String>();
+            var _ = consume(reader, "dead", true, letters);
+            var streamed = new CopyOnWriteArrayList<String>();
+            channel.basicQos(10);
+            channel.basicConsume(
+                    "log",
+                    false,
+                    Map.of("x-stream-offset", "first"),
+                    (_, it) -> streamed.add(new String(it.getBody(), UTF_8)),
+                    _ -> {});
+            Await.until(
+                    "the last message",
+                    () -> letters.contains("open") && streamed.contains("open"));
+            assertThat(letters).containsExactly("open");
+            assertThat(streamed).containsExactly("open");
+            assertThat(drain(others, "direct")).containsExactly("secret of MQTT", "secret of AMQP");
+            assertThatThrownBy(() -> channel.queueBind("direct", "amq.topic", "payroll.may.*"))
+                    .cause()
+                    .hasMessageContaining("reply-code=403");
+        }
+    }
+
+    @Test
+    void aTopicPermissionRestrictsBindingsButNotDeliveries() throws Exception {
+        Account root = new Account("root5", "default").create(broker, "administrator");
+        call(root, 201, "PUT", "/api/vhosts/post", "");
+        try (Connection connection = root.amqp(broker, "post")) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("letters", true, false, false, Map.of());
+            channel.queueBind("letters", "amq.topic", "mail.#");
+            String permission = "{'exchange': 'amq.topic', 'write': '.*', 'read': '^news'}";
+            call(root, 201, "PUT", "/api/topic-permissions/post/root5", permission);
+
+            publish(channel, "amq.topic", "mail.in", "letter");
+
+            assertThat(drain(channel, "letters")).containsExactly("letter");
         }
     }
 }

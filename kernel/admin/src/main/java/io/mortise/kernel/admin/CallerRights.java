@@ -16,6 +16,8 @@ import io.mortise.spi.security.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * The rights of a request's caller, under the same access rules that apply to clients. Thread-safe.
@@ -144,6 +146,14 @@ public final class CallerRights {
         if (!allowInTenant(tenant, operation, name)) {
             throw new RefusedException(refuse(operation, ResourceType.CLUSTER, name));
         }
+    }
+
+    /** Returns a test for the addresses that a rule explicitly denies a principal to read. */
+    Predicate<String> readDenials(Principal principal) {
+        return Objects.requireNonNullElse(
+                security.denials(
+                        principal, caller.host(), Operation.READ, ResourceType.TOPIC, _ -> true),
+                _ -> false);
     }
 
     /** Returns the caller's principal in a tenant, or null if it may not enter the tenant. */

@@ -7,6 +7,7 @@ import io.mortise.kernel.delivery.message.BrowsedMessage;
 import io.mortise.kernel.queue.WaitingMessages.Run;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.protocol.ProtocolQueues;
 import io.mortise.spi.protocol.ProtocolQueues.Death;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
@@ -15,10 +16,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Reads the first messages of a queue without consuming them. The caller must be allowed to consume
- * from the queue, or to read those messages in their topics. Blocks.
+ * from the queue, or to read those messages in their topics. Messages of a topic that the caller is
+ * denied are omitted. Blocks.
  */
 final class QueuePreview {
     private static final int DEFAULT_MESSAGES = 100;
@@ -28,6 +31,7 @@ final class QueuePreview {
     private final AdminCall call;
     private final AdministeredQueue queue;
     private final MessageBrowser browser;
+    private final Predicate<StoredMessage> readable;
     private final int limit;
     private final int valueBytes;
     private long bytes;
@@ -37,8 +41,20 @@ final class QueuePreview {
         this.call = call;
         this.queue = queue;
         this.browser = browser;
+        this.readable = readable(call, queue);
         this.limit = (int) query.number("limit", DEFAULT_MESSAGES, 1, MAX_MESSAGES);
         this.valueBytes = (int) query.number("valueBytes", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
+    }
+
+    private static Predicate<StoredMessage> readable(AdminCall call, AdministeredQueue queue) {
+        ProtocolQueues protocol = queue.protocol();
+        if (protocol != null) {
+            return protocol.readableBy(call.principal(), call.rights().host());
+        } else if (queue.isShared()) {
+            return _ -> true; // Each row needs the right to read its topic.
+        }
+        Predicate<String> denied = call.rights().readDenials(call.principal());
+        return message -> !denied.test(message.address().toString());
     }
 
     /** Returns the messages in the order of delivery. */
@@ -63,6 +79,9 @@ final class QueuePreview {
                             run.partition(),
                             run.offsets(),
                             (message, stored) -> {
+                                if (!readable.test(stored)) {
+                                    return true;
+                                }
                                 rows.add(row(topic, message, stored));
                                 bytes += Math.min(valueBytes, stored.payload().readableBytes());
                                 return bytes < MAX_BYTES;

@@ -196,6 +196,12 @@ public sealed class NamedQueue implements Queue permits SourcedQueue {
         return consume(consumer, listener, address -> true);
     }
 
+    @Override
+    public QueueConsumer consumeReadable(
+            ConsumerSpec consumer, QueueListener listener, Predicate<StoredMessage> readable) {
+        return attach(false, consumer, listener, readable::test, null);
+    }
+
     /**
      * Attaches a consumer that receives only the messages whose address passes {@code readable}.
      * The predicate is evaluated on the queue's executor. A message that no consumer accepts stays

@@ -273,6 +273,19 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     }
 
     @Override
+    public @Nullable Predicate<String> denials(
+            Principal principal,
+            String host,
+            Operation operation,
+            ResourceType type,
+            Predicate<AccessRule> counted) {
+        return principal.isBroker()
+                ? null
+                : rules.denials(
+                        principal, memberships.groups(principal), host, operation, type, counted);
+    }
+
+    @Override
     public void refused(
             Principal principal, String host, Operation operation, ResourceType type, String name) {
         refusals.warn(

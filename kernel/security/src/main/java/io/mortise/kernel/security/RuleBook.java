@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -128,18 +129,45 @@ final class RuleBook {
      * UserPlaceholder#resolve resolved} for its name.
      */
     List<AccessRule> readRules(Principal principal, List<String> groups) {
-        Pages tenant = pages.get(principal.tenant());
-        if (tenant == null) {
-            return List.of();
-        }
-        return Stream.concat(
-                        Stream.of(principal.name(), RulePrincipals.EVERYONE).map(tenant::ofUser),
-                        groups.stream().map(tenant::ofGroup))
+        return pagesOf(principal, groups)
                 .flatMap(page -> page.rules.stream())
                 .filter(RuleBook::isAboutReading)
                 .map(rule -> UserPlaceholder.resolve(rule, principal))
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** Implements {@link io.mortise.spi.security.Security#denials}. */
+    @Nullable Predicate<String> denials(
+            Principal principal,
+            List<String> groups,
+            String host,
+            Operation operation,
+            ResourceType type,
+            Predicate<AccessRule> counted) {
+        int bit = Operations.bit(operation);
+        List<AccessRule> denials =
+                pagesOf(principal, groups)
+                        .filter(page -> page.matcher(Effect.DENY, type) != RuleMatcher.NONE)
+                        .flatMap(page -> page.rules.stream())
+                        .filter(it -> it.effect() == Effect.DENY && it.resourceType() == type)
+                        .filter(it -> (Operations.denied(it.operation()) & bit) != 0)
+                        .filter(counted)
+                        .toList();
+        if (denials.isEmpty()) {
+            return null;
+        }
+        var matcher = new RuleMatcher(denials);
+        return name -> matcher.matches(bit, principal, host, null, name);
+    }
+
+    private Stream<Page> pagesOf(Principal principal, List<String> groups) {
+        Pages tenant = pages.get(principal.tenant());
+        return tenant == null
+                ? Stream.empty()
+                : Stream.concat(
+                        Stream.of(principal.name(), RulePrincipals.EVERYONE).map(tenant::ofUser),
+                        groups.stream().map(tenant::ofGroup));
     }
 
     private static boolean isAboutReading(AccessRule rule) {

@@ -38,6 +38,7 @@ import io.mortise.spi.protocol.ProtocolTopology;
 import io.mortise.spi.protocol.TenantSettings;
 import io.mortise.spi.protocol.TopicNaming;
 import io.mortise.spi.protocol.TopologyObject;
+import io.mortise.spi.security.Principal;
 import io.netty.channel.EventLoop;
 
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The running plugin. It accepts connections and keeps one set of handlers for each event loop. */
@@ -128,6 +130,11 @@ final class AmqpServer
     @Override
     public @Nullable Description describeQueue(TenantId tenant, String queue) {
         return queues.describeQueue(tenant, queue);
+    }
+
+    @Override
+    public Predicate<StoredMessage> readableBy(Principal user, String host) {
+        return queues.readableBy(user, host);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.mortise.spi.broker.Quotas;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
@@ -18,9 +19,12 @@ import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.security.Security;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /** A view of the broker for one {@link InProcessClient} whose user is already authenticated. */
 record ActingBroker(Broker broker, Principal principal) implements Broker, Security, Quotas {
@@ -56,6 +60,16 @@ record ActingBroker(Broker broker, Principal principal) implements Broker, Secur
     public boolean allowed(
             Principal who, String host, Operation operation, ResourceType type, String name) {
         return broker.security().allowed(who, host, operation, type, name);
+    }
+
+    @Override
+    public @Nullable Predicate<String> denials(
+            Principal who,
+            String host,
+            Operation operation,
+            ResourceType type,
+            Predicate<AccessRule> counted) {
+        return broker.security().denials(who, host, operation, type, counted);
     }
 
     @Override

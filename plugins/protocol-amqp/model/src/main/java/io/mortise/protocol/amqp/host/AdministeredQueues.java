@@ -11,6 +11,7 @@ import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.StoredMessage;
 import io.mortise.spi.protocol.ProtocolQueues;
+import io.mortise.spi.security.Principal;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Exposes the queues of all virtual hosts to the broker's administration API. Thread-safe. */
 public final class AdministeredQueues implements ProtocolQueues {
@@ -63,6 +65,11 @@ public final class AdministeredQueues implements ProtocolQueues {
     public @Nullable String topicOfQueue(TenantId tenant, String name) {
         DeclaredQueue queue = hosts.of(tenant).queue(DeclaredQueue.clientsName(name));
         return queue != null && queue.isStream() ? Addresses.topicOfStream(queue.name()) : null;
+    }
+
+    @Override
+    public Predicate<StoredMessage> readableBy(Principal user, String host) {
+        return hosts.denials(user, host)::allow;
     }
 
     @Override

@@ -54,12 +54,17 @@ final class SharedTopicRules {
         return rules.stream()
                 .filter(
                         rule ->
-                                rule.effect() == Effect.DENY
-                                        && rule.resourceType() == ResourceType.TOPIC
-                                        && rule.patternType() == PatternType.REGEX
-                                        && rule.pattern().startsWith(BEFORE)
+                                isTranslated(rule)
                                         && rule.principal().equals(AccessRule.USER + user))
                 .toList();
+    }
+
+    /** Returns true if {@link #of} created the rule. */
+    static boolean isTranslated(AccessRule rule) {
+        return rule.effect() == Effect.DENY
+                && rule.resourceType() == ResourceType.TOPIC
+                && rule.patternType() == PatternType.REGEX
+                && rule.pattern().startsWith(BEFORE);
     }
 
     /** Restores the client id placeholder, which is quoted as literal text for AMQP clients. */

@@ -132,6 +132,11 @@ public final class VirtualHosts implements AutoCloseable {
                 "the queues of tenant '" + tenant + "' are still being loaded; try again");
     }
 
+    /** Returns a new test for the topics that a user is denied to read through queues. */
+    public TopicDenials denials(Principal user, String host) {
+        return new TopicDenials(context.broker().security(), user, host);
+    }
+
     /** Returns the cluster-wide parameters. */
     public GlobalParameters parameters() {
         return parameters;

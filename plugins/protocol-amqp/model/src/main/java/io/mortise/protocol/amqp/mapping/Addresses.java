@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
@@ -106,6 +107,15 @@ public final class Addresses {
             }
         }
         return new AddressFilter(String.join("/", levels));
+    }
+
+    /** Returns the text of the address that words have in {@code amq.topic}. It may be invalid. */
+    public static String shared(List<String> words) {
+        var address = new StringJoiner("/");
+        for (int i = 0; i < words.size(); i++) {
+            address.add(sharedLevel(words.get(i), i == 0));
+        }
+        return address.toString();
     }
 
     /** Returns the topic of an exchange's messages, or null for amq.topic, which has many. */

@@ -127,6 +127,14 @@ public final class Deaths {
                 RoutingKeys.texts(death, "routing-keys"));
     }
 
+    /** Returns the routing keys with which a dead letter was published to an exchange. */
+    static List<String> keysIn(FieldTable headers, String exchange) {
+        return all(headers).stream()
+                .filter(death -> exchange.equals(text(death, "exchange")))
+                .flatMap(death -> RoutingKeys.texts(death, "routing-keys").stream().limit(1))
+                .toList();
+    }
+
     /** A death, with the exchange and routing keys by which the message reached the queue. */
     record Latest(ProtocolQueues.Death death, String exchange, List<String> routingKeys) {}
 

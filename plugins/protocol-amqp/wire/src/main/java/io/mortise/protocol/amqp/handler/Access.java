@@ -4,6 +4,7 @@ package io.mortise.protocol.amqp.handler;
 
 import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.codec.ReplyCode;
+import io.mortise.protocol.amqp.host.TopicDenials;
 import io.mortise.protocol.amqp.host.VirtualHost;
 import io.mortise.protocol.amqp.host.VirtualHosts;
 import io.mortise.protocol.amqp.routing.Binding;
@@ -83,12 +84,28 @@ final class Access {
         }
     }
 
-    /** Checks a binding key against the user's topic permission, if the source exchange exists. */
+    /**
+     * Checks a binding key against the user's topic permission and denials, if the source exchange
+     * exists.
+     */
     void readKey(ClientConnection client, VirtualHost host, Binding binding) {
         Exchange exchange = host.table().exchange(binding.source());
         if (exchange != null) {
             check(client, host, Operation.READ, exchange, binding.routingKey());
         }
+        if (binding.source().equals(Exchange.AMQ_TOPIC)
+                && denials(client).cover(binding.routingKey())) {
+            throw refused(
+                    client,
+                    Operation.READ,
+                    "topic '" + binding.routingKey() + "' in exchange",
+                    binding.source());
+        }
+    }
+
+    /** Returns a new test for the topics that the client is denied to read. */
+    TopicDenials denials(ClientConnection client) {
+        return hosts.denials(client.principal(), client.host());
     }
 
     private static void check(

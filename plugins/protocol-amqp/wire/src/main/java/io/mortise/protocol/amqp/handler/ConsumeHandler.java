@@ -141,7 +141,9 @@ final class ConsumeHandler {
             Deliveries deliveries =
                     new Deliveries(
                             channel, consumer, queue, timeoutMillis, rights, mapping, tracing);
-            consumer.attach(queue.queue().consume(spec, deliveries), deliveries);
+            consumer.attach(
+                    queue.queue().consumeReadable(spec, deliveries, rights.readable(client)),
+                    deliveries);
         }
         channel.add(consumer);
         if (!method.noWait()) {
@@ -235,7 +237,9 @@ final class ConsumeHandler {
                         "", queue.name(), ConsumerTerms.taking(settles), flow, () -> {});
         ConsumerSpec spec = new ConsumerSpec(channel.connection().loop().executor(), 0, 0, settles);
         GetDelivery gets = new GetDelivery(channel, taker, queue, rights, mapping, tracing);
-        taker.attach(queue.queue().consume(spec, gets), gets);
+        taker.attach(
+                queue.queue().consumeReadable(spec, gets, rights.readable(channel.connection())),
+                gets);
         channel.addTaker(taker);
         return gets;
     }

@@ -6,8 +6,11 @@ import io.mortise.protocol.amqp.codec.AmqpException;
 import io.mortise.protocol.amqp.session.ChannelConsumer;
 import io.mortise.protocol.amqp.session.ClientChannel;
 import io.mortise.protocol.amqp.session.ClientConnection;
+import io.mortise.spi.broker.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Predicate;
 
 /**
  * Applies changes of the access rules to open consumers. {@link #mayDeliver} withholds the next
@@ -25,6 +28,11 @@ final class ConsumerRights {
     boolean mayDeliver(ClientChannel channel, ChannelConsumer consumer) {
         return channel.connection().consumersVersion() == access.version()
                 || refusal(channel, consumer) == null;
+    }
+
+    /** Returns a new test for the messages of its queue that a consumer may receive. */
+    Predicate<StoredMessage> readable(ClientConnection client) {
+        return access.denials(client)::allow;
     }
 
     /** Closes the channels that have a consumer whose user may no longer read its queue. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Sends the messages of a stream to one consumer. Reading does not remove messages, and settling
@@ -35,6 +36,7 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
 
     private final OutboundMapping mapping;
     private final StreamFilter filter;
+    private final Predicate<StoredMessage> readable;
     private final int prefetch;
     private @Nullable QueueConsumer member;
     private @Nullable MessageReader reader;
@@ -52,6 +54,7 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
         super(channel, consumer, queue, -1, rights, mapping, tracing);
         this.prefetch = prefetch;
         this.filter = filter;
+        this.readable = rights.readable(channel.connection());
         this.mapping = mapping;
     }
 
@@ -92,6 +95,9 @@ final class StreamDeliveries extends Deliveries implements QueueConsumer, Messag
                     .executor()
                     .schedule(channel()::resumeConsumers, MEMORY_RETRY_MILLIS, MILLISECONDS);
             return false;
+        }
+        if (!readable.test(message)) {
+            return true;
         }
         mapping.load(message);
         if (filter.matches(BasicProperties.read(mapping.properties().duplicate()))) {

@@ -1,0 +1,84 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.protocol.amqp.host;
+
+import io.mortise.protocol.amqp.mapping.Addresses;
+import io.mortise.protocol.amqp.mapping.SharedAddresses;
+import io.mortise.protocol.amqp.routing.Words;
+import io.mortise.spi.broker.StoredMessage;
+import io.mortise.spi.security.Operation;
+import io.mortise.spi.security.Principal;
+import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.Security;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The topics behind {@code amq.topic} that one user is denied to read. Reading a queue needs no
+ * rule that allows a topic, but a rule that denies one wins. The rules that stand for a topic
+ * permission do not count, because in RabbitMQ such a permission restricts only bindings.
+ *
+ * <p>Not thread-safe. For a user without such a denial, a test only compares a version.
+ */
+public final class TopicDenials {
+    private final Security security;
+    private final Principal user;
+    private final String host;
+    private long version = -1;
+    private @Nullable Predicate<String> denied;
+    private @Nullable SharedAddresses addresses;
+
+    public TopicDenials(Security security, Principal user, String host) {
+        this.security = security;
+        this.user = user;
+        this.host = host;
+    }
+
+    /** Returns true if no rule denies the user the borrowed message. */
+    public boolean allow(StoredMessage message) {
+        Predicate<String> current = denied();
+        if (current == null) {
+            return true;
+        }
+        if (addresses == null) {
+            addresses = new SharedAddresses();
+        }
+        return addresses.of(message).stream().noneMatch(current);
+    }
+
+    /**
+     * Returns true if a binding key selects only denied messages. A wider key is accepted, and its
+     * messages are tested one by one.
+     */
+    public boolean cover(String bindingKey) {
+        Predicate<String> current = denied();
+        if (current == null) {
+            return false;
+        }
+        List<String> words = Words.of(bindingKey);
+        List<String> fixed =
+                words.stream().takeWhile(it -> !it.equals("*") && !it.equals("#")).toList();
+        String address = Addresses.shared(fixed);
+        return !fixed.isEmpty()
+                && current.test(address)
+                && (fixed.size() == words.size() || current.test(address + "/+/#"));
+    }
+
+    private @Nullable Predicate<String> denied() {
+        long now = security.version();
+        if (now != version) {
+            version = now;
+            denied =
+                    security.denials(
+                            user,
+                            host,
+                            Operation.READ,
+                            ResourceType.TOPIC,
+                            rule -> !SharedTopicRules.isTranslated(rule));
+        }
+        return denied;
+    }
+}

@@ -82,7 +82,12 @@ public final class CallerRights {
                             + " 'default'");
         }
         if (!isConfined() && hasTenant(type) && in(tenant) == null) {
-            return refuse(Operation.READ, ResourceType.USER, "@" + tenant);
+            return security.hasNamesakeWithGroups(caller.principal(), tenant)
+                    ? new Refusal(
+                            Reason.NOT_AUTHORIZED,
+                            "user '%s' cannot enter tenant '%s', which has another user of that name"
+                                    .formatted(caller.principal().name(), tenant))
+                    : refuse(Operation.READ, ResourceType.USER, "@" + tenant);
         }
         return refuse(operation, type, name);
     }

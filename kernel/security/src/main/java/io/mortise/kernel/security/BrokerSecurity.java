@@ -475,7 +475,20 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                                         Operation.READ,
                                         ResourceType.USER,
                                         "@" + tenant));
-        return admitted ? new Principal(tenant, client.name(), client.anonymous()) : null;
+        return admitted && !hasNamesakeWithGroups(client, tenant)
+                ? new Principal(tenant, client.name(), client.anonymous())
+                : null;
+    }
+
+    /**
+     * Returns true if a user of another tenant has the client's name, and groups. The client cannot
+     * enter that tenant: its principal there would equal that user's, and so get these groups.
+     */
+    public boolean hasNamesakeWithGroups(Principal client, TenantId tenant) {
+        return !client.tenant().equals(tenant)
+                && !memberships
+                        .groups(new Principal(tenant, client.name(), client.anonymous()))
+                        .isEmpty();
     }
 
     /** Returns true if clients without credentials are accepted. */

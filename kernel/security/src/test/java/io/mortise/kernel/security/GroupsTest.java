@@ -471,4 +471,19 @@ class GroupsTest extends SecurityFixture {
         assertThat(revoked).hasSize(501).allMatch(it -> it.tenant().equals(acme));
         assertThat(security.memberships().externalCount()).isOne();
     }
+
+    @Test
+    void aUserOfDefaultDoesNotEnterATenantInWhichItsNameHasGroups() {
+        var acme = new TenantId("acme");
+        var namesake = new Principal(acme, "ann", false);
+        assertThat(security.enter(ANN, "::1", acme)).isEqualTo(namesake);
+        long version = security.version();
+
+        assertThat(byCertificate("acme", "ann")).isEqualTo("ann");
+
+        assertThat(security.enter(ANN, "::1", acme)).isNull();
+        assertThat(security.version()).as("open connections check again").isGreaterThan(version);
+        assertThat(security.enter(namesake, "::1", acme)).isEqualTo(namesake);
+        assertThat(security.enter(BOB, "::1", acme)).isEqualTo(new Principal(acme, "bob", false));
+    }
 }

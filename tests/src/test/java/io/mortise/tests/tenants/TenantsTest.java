@@ -537,4 +537,36 @@ class TenantsTest {
             assertThat(drain(channel, "letters")).containsExactly("letter");
         }
     }
+
+    @Test
+    void rabbitMqsAdministratorChangesOnlyTheIsolatedTenantsThatItMayEnter() throws Exception {
+        tenant("dock");
+        Account app = new Account("app", "default").create(broker, "none");
+        command(0, "acl add --user app --resource all *");
+        String rights = "'configure': '.*', 'write': '.*', 'read': '.*', 'exchange': 'amq.topic'";
+        String queue = "{'queues': [{'vhost': 'dock', 'name': 'q', 'durable': true}]}";
+        String before = call(app, 200, "GET", "/api/definitions", "");
+
+        for (String definitions :
+                List.of(
+                        queue,
+                        "{'policies': [{'vhost': 'dock', 'name': 'p', 'pattern': '.*',"
+                                + " 'definition': {'max-length': 1}}]}",
+                        "{'vhosts': [{'name': 'dock', 'description': 'taken'}]}",
+                        "{'vhosts': [{'name': 'dock'}], 'permissions': [{'vhost': 'dock', 'user': 'app', %s}]}"
+                                .formatted(rights))) {
+            assertThat(call(app, 401, "POST", "/api/definitions", definitions)).contains("@dock");
+        }
+        call(app, 401, "POST", "/api/definitions/dock", queue);
+        call(app, 401, "PUT", "/api/vhosts/dock", "{'description': 'taken'}");
+        call(app, 401, "PUT", "/api/vhost-limits/dock/max-connections", "{'value': 0}");
+        call(app, 401, "PUT", "/api/permissions/dock/app", "{" + rights + "}");
+        call(app, 401, "PUT", "/api/topic-permissions/dock/app", "{" + rights + "}");
+        call(app, 204, "POST", "/api/definitions", "{'vhosts': [{'name': 'dock'}]}");
+        assertThat(call(app, 200, "GET", "/api/definitions", "")).isEqualTo(before);
+
+        command(0, "acl add --user app --resource user --operation read @dock");
+        call(app, 204, "POST", "/api/definitions", queue);
+        call(app, 200, "GET", "/api/queues/dock/q", "");
+    }
 }

@@ -70,6 +70,15 @@ record Call(
         return tenant;
     }
 
+    /**
+     * Like {@link #seenHost}, for a request with which an administrator changes the virtual host.
+     */
+    TenantId changedHost(VirtualHosts hosts) {
+        TenantId tenant = seenHost(hosts);
+        caller.requireEntry(tenant);
+        return tenant;
+    }
+
     /** Returns the principal as which the caller acts in the path's virtual host. */
     Principal actor(VirtualHosts hosts) {
         Principal principal = caller.in(host(hosts));

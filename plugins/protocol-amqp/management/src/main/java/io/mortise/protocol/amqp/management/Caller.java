@@ -92,6 +92,18 @@ record Caller(
         return it -> it.userName().equals(name) && it.login().tenant().equals(own);
     }
 
+    /**
+     * Refuses a change in an isolated tenant that the caller may not enter. The administrator tag
+     * alone is not enough, because {@code --resource all} includes it.
+     */
+    void requireEntry(TenantId tenant) {
+        if (hosts.isClosedTo(principal, host(), tenant)) {
+            throw ApiException.notAuthorised(
+                    "virtual host '%s' is an isolated tenant; changing it needs the right to read the user '@%s'"
+                            .formatted(VirtualHosts.name(tenant), tenant));
+        }
+    }
+
     /** Returns true if the caller may see the contents of a virtual host. */
     boolean sees(TenantId tenant) {
         return is(Tag.MONITORING) || in(tenant) != null;

@@ -155,6 +155,7 @@ final class HostRoutes {
     boolean declare(Caller caller, TenantId tenant, HostMetadata metadata) {
         boolean there = hosts.exists(tenant);
         if (!there || !metadata.equals(hosts.metadata(tenant))) {
+            caller.requireEntry(tenant);
             hosts.declare(tenant, metadata).toCompletableFuture().join();
         }
         if (!there && !caller.principal().anonymous() && !caller.principal().isBroker()) {

@@ -80,6 +80,9 @@ final class ImportPlan {
                     answer.body() instanceof Map<?, ?> body
                             ? String.valueOf(body.get("reason"))
                             : "";
+            if (e instanceof ApiException refusal && refusal.status() == 401) {
+                throw ApiException.notAuthorised(what + ": " + reason);
+            }
             int status = answer.status() >= 500 ? answer.status() : 400;
             throw new ApiException(status, "bad_request", what + ": " + reason);
         }
@@ -102,6 +105,9 @@ final class ImportPlan {
                     String name = it.text("name");
                     TenantId tenant = HostRoutes.tenant(name);
                     HostMetadata metadata = HostRoutes.metadata(hosts.metadata(tenant), it);
+                    if (!metadata.equals(hosts.metadata(tenant))) {
+                        caller.requireEntry(tenant);
+                    }
                     imported.put(name, host(tenant, metadata));
                     then("vhost '" + name + "'", () -> routes.declare(caller, tenant, metadata));
                 });
@@ -122,6 +128,7 @@ final class ImportPlan {
             known = host(tenant, hosts.metadata(tenant));
             imported.put(name, known);
         }
+        caller.requireEntry(known.tenant());
         return known;
     }
 

@@ -65,7 +65,7 @@ final class LimitRoutes {
 
     private Object limitHost(Call call) {
         call.need(Tag.ADMINISTRATOR);
-        String host = VirtualHosts.name(call.seenHost(hosts));
+        String host = VirtualHosts.name(call.changedHost(hosts));
         set(limits, Subject.VIRTUAL_HOST, host, call.variable("name"), value(call));
         return Answer.NO_CONTENT;
     }

@@ -103,7 +103,7 @@ final class TopicPermissionRoutes {
     private Object delete(Call call) {
         show(call);
         String user = call.variable("user");
-        TopicPermissions permissions = hosts.of(call.seenHost(hosts)).topicPermissions();
+        TopicPermissions permissions = hosts.of(call.changedHost(hosts)).topicPermissions();
         if (call.has("exchange")) {
             permissions.remove(user, call.variable("exchange")).toCompletableFuture().join();
         } else {

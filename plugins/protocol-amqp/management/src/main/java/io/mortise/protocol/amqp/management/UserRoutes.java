@@ -179,12 +179,13 @@ final class UserRoutes {
         if (tenant == null || !hosts.exists(tenant) || !user) {
             throw ApiException.badRequest("vhost_or_user_not_found");
         }
+        call.caller().requireEntry(tenant);
         return tenant;
     }
 
     private Object forbid(Call call) {
         find(call);
-        TenantId tenant = call.seenHost(hosts);
+        TenantId tenant = call.changedHost(hosts);
         if (permissions.find(tenant, call.variable("user")) == null) {
             throw ApiException.notFound();
         }

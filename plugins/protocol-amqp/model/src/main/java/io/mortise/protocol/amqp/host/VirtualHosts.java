@@ -190,6 +190,11 @@ public final class VirtualHosts implements AutoCloseable {
                 || isIsolated(tenant);
     }
 
+    /** Returns true if the tenant is isolated, and the client may not enter it. */
+    public boolean isClosedTo(Principal client, String host, TenantId tenant) {
+        return isIsolated(tenant) && access.enter(client, host, tenant) == null;
+    }
+
     /** Returns true if an operator has created the tenant through the broker's own API. */
     public boolean isIsolated(TenantId tenant) {
         return access.isIsolated(tenant);

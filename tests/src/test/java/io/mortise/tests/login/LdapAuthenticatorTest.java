@@ -112,6 +112,7 @@ class LdapAuthenticatorTest {
                         open("userBase", "ou=missing,dc=example"),
                         open("userBase", "-", "userDn", "uid={user},ou=missing,dc=example"),
                         open("groupBase", "ou=missing,dc=example", "groupFilter", "(member={dn})"),
+                        open("groupBase", "ou=missing,dc=example"),
                         open("bindPassword", "wrong"),
                         open("bindDn", "-", "bindPassword", "-"))) {
             assertThat(logIn(misconfigured, "ann", "secret")).isEqualTo("NOT_READY");

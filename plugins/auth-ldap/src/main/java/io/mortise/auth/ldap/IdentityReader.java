@@ -8,6 +8,7 @@ import com.unboundid.ldap.sdk.Entry;
 import com.unboundid.ldap.sdk.Filter;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.RDN;
+import com.unboundid.ldap.sdk.ResultCode;
 import com.unboundid.ldap.sdk.SearchRequest;
 import com.unboundid.ldap.sdk.SearchResultEntry;
 
@@ -108,6 +109,13 @@ record IdentityReader(
             if (!dn.isNullDN() && dn.isDescendantOf(groupBase, true)) {
                 groups.add(dn.getRDN().getAttributeValues()[0]);
             }
+        }
+        // A search fails if its base is missing, but memberOf would just have no value below it.
+        if (groups.isEmpty()
+                && groupFilter == null
+                && session.read(groupBase, SearchRequest.NO_ATTRIBUTES) == null) {
+            throw new LDAPException(
+                    ResultCode.NO_SUCH_OBJECT, "cannot read groupBase " + groupBase);
         }
         groups.removeIf(it -> !GroupNames.isValid(it));
         if (groups.size() > GroupNames.MAX_GROUPS) {

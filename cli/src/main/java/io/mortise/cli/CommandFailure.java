@@ -14,10 +14,16 @@ final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int exitCode;
+    private final int status;
 
     private CommandFailure(int exitCode, String message) {
+        this(exitCode, message, ApiException.NO_RESPONSE);
+    }
+
+    private CommandFailure(int exitCode, String message, int status) {
         super(message, null, false, false);
         this.exitCode = exitCode;
+        this.status = status;
     }
 
     /** Creates a failure with exit code 1: the broker refused the request or is unreachable. */
@@ -27,7 +33,7 @@ final class CommandFailure extends RuntimeException {
 
     /** Like the other method, for a failed request. */
     static CommandFailure refused(ApiException failed) {
-        return refused(String.valueOf(failed.getMessage()));
+        return new CommandFailure(1, String.valueOf(failed.getMessage()), failed.status());
     }
 
     /** Creates a failure with exit code 2: the command's arguments or input are invalid. */
@@ -43,6 +49,11 @@ final class CommandFailure extends RuntimeException {
                     case AccessDeniedException denied -> "no permission to read " + file;
                     default -> "cannot read " + file + ": " + failed.getMessage();
                 });
+    }
+
+    /** Returns the HTTP status of the refusal, or {@link ApiException#NO_RESPONSE}. */
+    int status() {
+        return status;
     }
 
     int exitCode() {

@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.cli;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 
@@ -13,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +44,10 @@ final class MosquittoImportCommand extends BrokerCommand {
     private boolean dryRun;
 
     private final Set<String> warnings = new LinkedHashSet<>();
+
+    /** The names in the password file that belong to users of other tenants. */
+    private final Set<String> takenNames = new HashSet<>();
+
     private boolean endedOpenAccess;
     private int faultCount;
 
@@ -52,6 +61,7 @@ final class MosquittoImportCommand extends BrokerCommand {
         String acl = aclFile == null ? "" : FileText.read(aclFile);
         Set<String> existing = new HashSet<>();
         if (!dryRun) {
+            isolateNewTenant(broker);
             broker.get("/users").path("users").forEach(user -> existing.add(text(user, "name")));
         }
         if (passwordFile != null) {
@@ -71,6 +81,33 @@ final class MosquittoImportCommand extends BrokerCommand {
         }
     }
 
+    /**
+     * Creates the tenant if it does not exist. Otherwise the rules for all users, which {@code
+     * pattern} lines become, would open it to the users of the default tenant.
+     */
+    private void isolateNewTenant(ControlClient broker) {
+        String tenant = broker.tenant();
+        if (tenant == null || tenant.equals("default")) {
+            return;
+        }
+        String path = "/tenants/" + encoded(tenant);
+        try {
+            if (!broker.get(path).path("isolated").asBoolean()) {
+                warnings.add(
+                        "tenant '%s' is not isolated, so its rules also apply to users of 'default'. To isolate it: mortise tenant create %s"
+                                .formatted(tenant, tenant));
+            }
+        } catch (CommandFailure refused) {
+            // A caller who may not describe the tenant can only import into one that has rules.
+            if (refused.status() == HTTP_NOT_FOUND) {
+                broker.send("PUT", path, ControlClient.MAPPER.createObjectNode());
+                out().println("tenant '" + tenant + "' is created");
+            } else if (refused.status() != HTTP_FORBIDDEN) {
+                throw refused;
+            }
+        }
+    }
+
     private void importUsers(
             ControlClient broker, Path file, MosquittoPasswords passwords, Set<String> existing) {
         int added = 0;
@@ -81,11 +118,14 @@ final class MosquittoImportCommand extends BrokerCommand {
                 continue;
             }
             var body = ControlClient.MAPPER.createObjectNode().put("credential", user.credential());
-            String refusal = send(broker, "PUT", "/users/" + encoded(user.name()), body);
+            CommandFailure refusal = send(broker, "PUT", "/users/" + encoded(user.name()), body);
             if (refusal == null) {
                 added++;
             } else {
-                passwords.faults().put(user.line(), refusal);
+                passwords.faults().put(user.line(), String.valueOf(refusal.getMessage()));
+                if (refusal.status() == HTTP_CONFLICT) {
+                    takenNames.add(user.name());
+                }
             }
         }
         report(file, passwords.faults());
@@ -100,7 +140,9 @@ final class MosquittoImportCommand extends BrokerCommand {
         int added = acl.lostDenial() ? 0 : add(broker, denials, acl.faults());
         boolean safe = !acl.lostDenial() && added == denials.size();
         if (safe) {
-            added += add(broker, byDeny.getOrDefault(false, List.of()), acl.faults());
+            List<Rule> grants =
+                    withoutTakenNames(byDeny.getOrDefault(false, List.of()), acl.faults());
+            added += add(broker, grants, acl.faults());
         }
         report(file, acl.faults());
         out().println("rules: " + added + " " + outcome());
@@ -109,17 +151,32 @@ final class MosquittoImportCommand extends BrokerCommand {
         }
     }
 
+    /** Omits and reports the rules that would apply to another person of the same name. */
+    private List<Rule> withoutTakenNames(List<Rule> rules, Map<Integer, String> faults) {
+        List<Rule> kept = new ArrayList<>();
+        for (Rule rule : rules) {
+            if (takenNames.contains(rule.user())) {
+                faults.putIfAbsent(
+                        rule.line(),
+                        "the name '" + rule.user() + "' belongs to a user of another tenant");
+            } else {
+                kept.add(rule);
+            }
+        }
+        return kept;
+    }
+
     /** Returns the number of rules that are in force. */
     private int add(ControlClient broker, List<Rule> rules, Map<Integer, String> faults) {
         if (rules.isEmpty()) {
             return 0;
         }
         if (rules.size() <= RULES_PER_REQUEST) {
-            String refusal = send(broker, "POST", "/rules", json(rules));
+            CommandFailure refusal = send(broker, "POST", "/rules", json(rules));
             if (refusal == null) {
                 return rules.size();
             } else if (rules.size() == 1) {
-                faults.putIfAbsent(rules.getFirst().line(), refusal);
+                faults.putIfAbsent(rules.getFirst().line(), String.valueOf(refusal.getMessage()));
                 return 0;
             }
         }
@@ -142,7 +199,8 @@ final class MosquittoImportCommand extends BrokerCommand {
     }
 
     /** Returns the reason if the broker refuses the request, otherwise null. */
-    private @Nullable String send(ControlClient broker, String method, String path, JsonNode body) {
+    private @Nullable CommandFailure send(
+            ControlClient broker, String method, String path, JsonNode body) {
         if (dryRun) {
             return null;
         }
@@ -154,7 +212,7 @@ final class MosquittoImportCommand extends BrokerCommand {
             }
             return null;
         } catch (CommandFailure refused) {
-            return String.valueOf(refused.getMessage());
+            return refused;
         }
     }
 

@@ -48,8 +48,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -568,5 +570,44 @@ class TenantsTest {
         command(0, "acl add --user app --resource user --operation read @dock");
         call(app, 204, "POST", "/api/definitions", queue);
         call(app, 200, "GET", "/api/queues/dock/q", "");
+    }
+
+    @Test
+    void importingMosquittoFilesIsolatesANewTenantAndSkipsTheRulesOfNamesakes() throws Exception {
+        Account admin = new Account("admin", "default").create(broker, "none");
+        Base64.Encoder base64 = Base64.getEncoder();
+        String hash =
+                "$6$"
+                        + base64.encodeToString(new byte[12])
+                        + "$"
+                        + base64.encodeToString(new byte[64]);
+        Path passwords =
+                Files.writeString(
+                        data.resolve("passwd"), "admin:%1$s\nmeter:%1$s\n".formatted(hash));
+        Path acl =
+                Files.writeString(
+                        data.resolve("acl"),
+                        """
+                        pattern read news/#
+                        user admin
+                        topic billing/#
+                        user meter
+                        topic power/#
+                        """);
+        String files = " --passwords " + passwords + " --acl " + acl;
+
+        assertThat(command(1, "import-mosquitto --tenant second" + files))
+                .contains("tenant 'second' is created", "passwd line 1", "acl line 3");
+
+        assertThat(command(0, "acl list --tenant second"))
+                .contains("power", "news")
+                .doesNotContain("billing");
+        command(0, "topic create news --tenant second");
+        call(admin, 403, "GET", "/topics/news?tenant=second", "");
+
+        command(0, "topic create news --tenant third");
+        assertThat(command(0, "import-mosquitto --tenant third --acl " + acl))
+                .contains("warning: tenant 'third' is not isolated");
+        call(admin, 200, "GET", "/topics/news?tenant=third", "");
     }
 }

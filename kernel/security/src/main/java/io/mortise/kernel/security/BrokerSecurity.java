@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.security;
 
+import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataImage.UserKey;
@@ -113,6 +114,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         processors,
                         refusals,
                         this::isRemoved,
+                        this::isLockedOut,
                         this::unblockUser);
         this.proofs =
                 new Proofs(
@@ -451,6 +453,30 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private static boolean keepsAll(StoredUser is, StoredUser was) {
         return StoredCredential.parse(is.credential())
                 .keepsAllOf(StoredCredential.parse(was.credential()));
+    }
+
+    /** Returns true if rules deny a user, whatever its groups, everything that clients can use. */
+    private boolean isLockedOut(Principal user, String host) {
+        for (ResourceType type : ClientResources.TYPES) {
+            Predicate<String> denied =
+                    rules.denials(
+                            user,
+                            List.of(),
+                            host,
+                            Operation.READ,
+                            type,
+                            BrokerSecurity::coversEverything);
+            if (denied == null || !denied.test("*")) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean coversEverything(AccessRule rule) {
+        return rule.operation() == Operation.ALL
+                && rule.patternType() == AccessRule.PatternType.LITERAL
+                && rule.pattern().equals("*");
     }
 
     /** Returns the isolated tenants. */

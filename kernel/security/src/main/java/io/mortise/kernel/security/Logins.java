@@ -21,12 +21,14 @@ import io.mortise.spi.security.UserStore.StoredUser;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -65,6 +67,7 @@ final class Logins {
     private final FailedLogins failures;
     private final RefusalLog log;
     private final Predicate<Principal> removed;
+    private final BiPredicate<Principal, String> lockedOut;
     private final LoginListener welcome;
     private final boolean anonymous;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -78,6 +81,7 @@ final class Logins {
      * @param anonymous whether clients without credentials are accepted
      * @param random a secure generator for the key of the credential cache
      * @param removed returns true for a deleted stored user, who is blocked until its next login
+     * @param lockedOut returns true for a user who is denied everything at an address
      */
     Logins(
             Metadata metadata,
@@ -91,6 +95,7 @@ final class Logins {
             CpuTaskQueue processors,
             RefusalLog log,
             Predicate<Principal> removed,
+            BiPredicate<Principal, String> lockedOut,
             LoginListener welcome) {
         this.metadata = metadata;
         this.scheduler = scheduler;
@@ -101,6 +106,7 @@ final class Logins {
         this.failures = new FailedLogins(clock);
         this.log = log;
         this.removed = removed;
+        this.lockedOut = lockedOut;
         this.welcome = welcome;
         this.anonymous = anonymous;
         this.accepted = authentications(metrics, "accepted");
@@ -342,7 +348,7 @@ final class Logins {
             links = chain.iterator();
             look();
             if (certificate != null) {
-                return ExternalIdentities.ofCertificate(certificate, judgedBy);
+                return judgeCertificate(certificate);
             }
             if (links.hasNext()) {
                 return continueChain();
@@ -353,6 +359,23 @@ final class Logins {
                     : deny(
                             Reason.NOT_READY,
                             "no authenticator is started, so no credentials can be verified");
+        }
+
+        /**
+         * A certificate cannot be revoked, so a denial of everything refuses its login. Once
+         * connected, the client could still take over the client id of its replacement.
+         */
+        private Verdict judgeCertificate(CertificateLogin login) {
+            Verdict verdict = ExternalIdentities.ofCertificate(login, judgedBy);
+            Principal user = verdict.principal();
+            InetSocketAddress remote = credentials.remote();
+            String host =
+                    remote.isUnresolved()
+                            ? remote.getHostString()
+                            : remote.getAddress().getHostAddress();
+            return user != null && lockedOut.test(user, host)
+                    ? deny(Reason.NOT_AUTHORIZED, "the certificate's user is denied everything")
+                    : verdict;
         }
 
         /** Records the metadata and cache version on which the following checks are based. */

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.config.ClientResources;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
@@ -21,6 +22,7 @@ import io.mortise.kernel.metadata.MetadataLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.security.AccessRule;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.Authenticator.Verdict;
@@ -28,6 +30,7 @@ import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.ExternalAuthenticator;
 import io.mortise.spi.security.GroupSource;
+import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
 import io.mortise.spi.testing.FakeScheduler;
@@ -485,5 +488,27 @@ class GroupsTest extends SecurityFixture {
         assertThat(security.version()).as("open connections check again").isGreaterThan(version);
         assertThat(security.enter(namesake, "::1", acme)).isEqualTo(namesake);
         assertThat(security.enter(BOB, "::1", acme)).isEqualTo(new Principal(acme, "bob", false));
+    }
+
+    @Test
+    void aCertificateIsRefusedOnceItsUserIsDeniedEverything() {
+        for (ResourceType type : ClientResources.TYPES) {
+            assertThat(byCertificate("default", "old")).isEqualTo("old");
+            done(
+                    rules.add(
+                            AccessRule.of(
+                                    TenantId.DEFAULT,
+                                    DENY,
+                                    "User:old",
+                                    "*",
+                                    type,
+                                    LITERAL,
+                                    "*",
+                                    Operation.ALL)));
+        }
+
+        assertThat(byCertificate("default", "old")).isEqualTo("refused");
+        assertThat(byCertificate("default", "new")).isEqualTo("new");
+        assertThat(byCertificate("acme", "old")).isEqualTo("old");
     }
 }

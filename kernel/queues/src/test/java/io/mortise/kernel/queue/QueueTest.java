@@ -13,6 +13,7 @@ import io.mortise.kernel.queue.QueueWorld.Standing;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.queue.ConsumerSpec;
 import io.mortise.spi.queue.Queue;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 
 @Tag("no-rerun")
 class QueueTest {
@@ -439,5 +441,32 @@ class QueueTest {
         world.await(world.find("q").change(others, world.loop));
         world.crash();
         assertThat(world.find("q").spec().options()).isEqualTo(others);
+    }
+
+    @Test
+    void aRequestForOneMessageIsAnsweredIfTheRestIsUnreadable() {
+        world.topics.add("t", 1);
+        NamedQueue queue = (NamedQueue) world.declare("q", "t/#");
+        Predicate<Address> open = address -> address.toString().equals("t/open");
+        TestConsumer barred = new TestConsumer(world, queue, 0, open);
+        TestConsumer other = new TestConsumer(world, queue, 0);
+        world.published("t/secret", "s1");
+        world.published("t/open", "o1");
+        world.published("t/secret", "s2");
+        world.published("t/secret", "s3");
+        for (TestConsumer each : List.of(barred, barred, other)) {
+            each.consumer.take();
+            world.run(10);
+        }
+        assertThat(barred.payloads()).containsExactly("o1");
+        assertThat(barred.empty).isOne();
+        assertThat(other.payloads()).containsExactly("s1");
+
+        TestConsumer full = new TestConsumer(world, queue, 1);
+        world.run(10);
+        barred.consumer.take();
+        world.run(10);
+        assertThat(full.payloads()).containsExactly("s2");
+        assertThat(barred.empty).isEqualTo(2);
     }
 }

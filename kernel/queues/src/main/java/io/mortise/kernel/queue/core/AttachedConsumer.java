@@ -51,6 +51,9 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
      */
     private long lookedUp;
 
+    /** True if a message that this consumer accepts was skipped while it requested none. */
+    private boolean missedSkipped;
+
     /** The duration for the next {@link ConsumerCommands.Kind#RENEW} or lease command. */
     private long renewMillis;
 
@@ -173,6 +176,10 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
             }
             case TAKE -> {
                 long take = ++asked;
+                if (missedSkipped) {
+                    missedSkipped = false;
+                    dispatcher().offerSkippedAgain();
+                }
                 queue.owner().upToDate(() -> lookedUp(take));
             }
             case PREFETCH -> prefetch = (int) number;
@@ -371,6 +378,11 @@ public final class AttachedConsumer implements ConsumerCommands.Visitor, Timed {
 
     boolean accepts(RecordView record) {
         return accepts.test(record);
+    }
+
+    /** Notes a skipped message, so that the next single-message request can still get it. */
+    void skipped(RecordView record) {
+        missedSkipped = missedSkipped || (!counted() && !takes() && accepts(record));
     }
 
     /** Returns true if a single-message request is pending. */

@@ -295,6 +295,25 @@ public final class Consumers {
         return true;
     }
 
+    void skipped(RecordView record) {
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).skipped(record);
+        }
+    }
+
+    /**
+     * Gives an empty result to the single-message requests that do not accept the next message.
+     * That message waits for another consumer, which may never have capacity again.
+     */
+    void answerBlockedBy(RecordView record) {
+        for (int i = 0; i < all.size(); i++) {
+            AttachedConsumer each = all.get(i);
+            if (each.awaitsAnswer() && !each.accepts(record)) {
+                each.answer(null);
+            }
+        }
+    }
+
     /** Sends the batches of the current dispatch run. */
     void flush() {
         for (int i = 0; i < touched.size(); i++) {

@@ -313,12 +313,14 @@ public final class Dispatcher {
      * Skips a message that no consumer accepts, and returns true if so. The message stays ready.
      */
     public boolean skip(ReadyQueue line, RecordView record) {
-        if (!queue.isFifo()
-                || !consumers.room()
-                || !consumers.nobodyAccepts(record)
-                || !line.skip(record)) {
+        if (!queue.isFifo() || !consumers.room()) {
             return false;
         }
+        if (!consumers.nobodyAccepts(record) || !line.skip(record)) {
+            consumers.answerBlockedBy(record);
+            return false;
+        }
+        consumers.skipped(record);
         if (skipped == null) {
             skipped = new SkippedMessages(queue.executor(), queue.owner().toString(), queue::ended);
         }
@@ -355,11 +357,20 @@ public final class Dispatcher {
 
     private boolean nothingReady() {
         for (MessageSource each : waiting.all()) {
-            if (!each.isBlocked()) {
+            if (!each.isBlocked() && !hasOnlySkipped(each)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private boolean hasOnlySkipped(MessageSource source) {
+        if (skipped == null || source.isSearching()) {
+            return false;
+        }
+        List<ReadyQueue> lines = new ArrayList<>();
+        source.collect(0, lines::add);
+        return !lines.isEmpty() && lines.stream().noneMatch(ReadyQueue::hasRecords);
     }
 
     /** Returns true if a message of the given source may be delivered now. */

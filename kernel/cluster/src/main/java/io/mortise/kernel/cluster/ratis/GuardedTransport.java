@@ -39,8 +39,9 @@ import java.util.Collection;
 import java.util.function.LongConsumer;
 
 /**
- * Ratis' gRPC transport, with this package's checks between it and the server. The messages on the
- * wire are unchanged. The class is public because Ratis creates it by name.
+ * Ratis' gRPC transport, with this package's checks between it and the server. Ratis of an earlier
+ * release understands all messages on the wire. The class is public because Ratis creates it by
+ * name.
  */
 public final class GuardedTransport implements RpcType {
     private static final String GUARDS = GuardedTransport.class.getName();
@@ -95,6 +96,7 @@ public final class GuardedTransport implements RpcType {
                                     (_, method, arguments) -> invoke(server, method, arguments));
             return new Outbound(
                     (GrpcServicesImpl) grpc.newRaftServerRpc(inbound),
+                    guards.gate(),
                     guards.votes(),
                     guards.members());
         }
@@ -110,6 +112,10 @@ public final class GuardedTransport implements RpcType {
                             guards.gate().append(server, (AppendEntriesRequestProto) arguments[0]);
                     case "requestVote" ->
                             guards.gate().vote(server, (RequestVoteRequestProto) arguments[0]);
+                    case "startLeaderElection" ->
+                            guards.gate()
+                                    .takeOver(
+                                            server, (StartLeaderElectionRequestProto) arguments[0]);
                     default -> method.invoke(server, arguments);
                 };
             } catch (InvocationTargetException e) {
@@ -137,7 +143,8 @@ public final class GuardedTransport implements RpcType {
     }
 
     /** Sends requests to the other members, except those of a candidacy that is not allowed. */
-    private record Outbound(GrpcServicesImpl grpc, VoteRestriction votes, GroupMembers members)
+    private record Outbound(
+            GrpcServicesImpl grpc, RequestGate gate, VoteRestriction votes, GroupMembers members)
             implements RaftServerRpc {
         @Override
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request)
@@ -145,7 +152,7 @@ public final class GuardedTransport implements RpcType {
             if (!votes.allows(TermIndex.valueOf(request.getCandidateLastEntry()))) {
                 throw new IOException("this member may lack committed entries");
             }
-            return grpc.requestVote(request);
+            return grpc.requestVote(gate.markUnlessHandover(request));
         }
 
         @Override

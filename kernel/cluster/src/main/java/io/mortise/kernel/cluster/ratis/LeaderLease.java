@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * The time for which a leader knows that no other one has been elected. A follower denies pre-votes
- * for one election timeout after each request, so the lease runs from the sending of the last
- * request that a majority has answered. Ratis' own lease also counts replies that reject the
+ * and votes for one election timeout after each request, so the lease runs from the sending of the
+ * last request that a majority has answered. Ratis' own lease also counts replies that reject the
  * leader. Thread-safe.
  */
 final class LeaderLease {
@@ -38,6 +38,7 @@ final class LeaderLease {
 
     private final Clock clock;
 
+    private final long timeoutNanos;
     private final long durationNanos;
     private final long createdNanos;
 
@@ -46,11 +47,16 @@ final class LeaderLease {
 
     private volatile long expiryNanos;
 
+    // The last lease that this member has granted as a follower. Guarded by this.
+    private @Nullable RaftPeerId grantee;
+    private long grantedNanos;
+
     LeaderLease(Clock clock, int electionTimeoutMillis) {
         this.clock = clock;
 
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
         // The margin covers clocks that run at different rates.
-        this.durationNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis) / 20 * 19;
+        this.durationNanos = timeoutNanos / 20 * 19;
         this.createdNanos = clock.nanoTime();
         this.expiryNanos = createdNanos;
     }
@@ -63,6 +69,25 @@ final class LeaderLease {
     /** Returns true while a lease that this member granted before its restart may still run. */
     boolean mayBeGrantedEarlier() {
         return clock.nanoTime() - createdNanos < durationNanos;
+    }
+
+    /** Records that this member answers a request of the leader. */
+    synchronized void grant(RaftPeerId leader) {
+        grantee = leader;
+        grantedNanos = clock.nanoTime();
+    }
+
+    /**
+     * Returns true while this member holds a lease, or may have granted one to another than the
+     * candidate.
+     */
+    synchronized boolean excludes(RaftPeerId candidate) {
+        long nowNanos = clock.nanoTime();
+        return expiryNanos - nowNanos > 0
+                || mayBeGrantedEarlier()
+                || (grantee != null
+                        && !grantee.equals(candidate)
+                        && nowNanos - grantedNanos < timeoutNanos);
     }
 
     /** Returns a view of the leader through which one follower's replies extend the lease. */

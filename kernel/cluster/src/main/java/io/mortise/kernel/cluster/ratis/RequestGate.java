@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -39,6 +40,11 @@ import java.util.function.Consumer;
  * <p>Ratis also checks the term of a request and appends its entries in two steps. A vote between
  * them would elect a candidate that lacks entries which this member then confirms to the old
  * leader. One lock makes each request atomic.
+ *
+ * <p>Ratis grants a vote for a later term although it has just answered the leader, whose lease
+ * that answer has extended. The gate denies such a vote if the candidate has {@linkplain
+ * #markUnlessHandover marked} its request. A handover needs the vote at once, and earlier releases
+ * mark no request.
  */
 final class RequestGate {
     private final RaftGroupId groupId;
@@ -49,6 +55,9 @@ final class RequestGate {
     private final PauseGrace grace;
     private final Consumer<Throwable> onFailure;
     private final ReentrantLock lock = new ReentrantLock();
+
+    /** The term for which a leader has asked this member to stand, or -1. */
+    private volatile long handoverTerm = -1;
 
     /** Completes when all entries so far are forced, and stays failed. Guarded by the lock. */
     private CompletableFuture<?> forced = CompletableFuture.completedFuture(null);
@@ -102,6 +111,9 @@ final class RequestGate {
         grace.heardFromLeader();
         lock.lock();
         try {
+            if (request.getLeaderTerm() >= division.getInfo().getCurrentTerm()) {
+                lease.grant(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
+            }
             return request.getEntriesCount() == 0
                     ? server.appendEntriesAsync(request)
                             .thenApply(reply -> checked(division.getRaftLog(), reply))
@@ -164,6 +176,35 @@ final class RequestGate {
                 : reply.toBuilder().setFollowerCommit(committed).build();
     }
 
+    /** Starts the election of a handover. */
+    StartLeaderElectionReplyProto takeOver(
+            RaftServer server, StartLeaderElectionRequestProto request) throws IOException {
+        handoverTerm = server.getDivision(groupId).getInfo().getCurrentTerm() + 1;
+        StartLeaderElectionReplyProto reply = server.startLeaderElection(request);
+        if (!reply.getServerReply().getSuccess()) {
+            handoverTerm = -1;
+        }
+        return reply;
+    }
+
+    /**
+     * Marks this member's request for a vote by a timeout, which Ratis neither sets nor reads
+     * there.
+     */
+    RequestVoteRequestProto markUnlessHandover(RequestVoteRequestProto request) {
+        return request.getPreVote() || request.getCandidateTerm() == handoverTerm
+                ? request
+                : request.toBuilder()
+                        .setServerRequest(request.getServerRequest().toBuilder().setTimeoutMs(1))
+                        .build();
+    }
+
+    private boolean violatesLease(RequestVoteRequestProto request) {
+        RaftRpcRequestProto header = request.getServerRequest();
+        return header.getTimeoutMs() != 0
+                && lease.excludes(RaftPeerId.valueOf(header.getRequestorId()));
+    }
+
     RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request)
             throws IOException {
         RaftServer.Division division = server.getDivision(groupId);
@@ -177,7 +218,7 @@ final class RequestGate {
         RequestVoteReplyProto reply;
         lock.lock();
         try {
-            reply = server.requestVote(request);
+            reply = violatesLease(request) ? deny(server, request) : server.requestVote(request);
         } finally {
             lock.unlock();
         }

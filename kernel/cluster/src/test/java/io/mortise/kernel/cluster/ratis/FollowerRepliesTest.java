@@ -141,6 +141,23 @@ final class FollowerRepliesTest {
         assertThat(follower.durableVote).contains("term=5", members.get(2).id().toString());
     }
 
+    /** A candidate may have had this member's pre-vote before the leader's late heartbeat. */
+    @Test
+    void aVoteOutsideAHandoverIsDeniedDuringTheLeadersLease() {
+        var request =
+                RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(from(2).setTimeoutMs(1))
+                        .setCandidateTerm(2)
+                        .setCandidateLastEntry(TermIndex.valueOf(1, 0).toProto())
+                        .build();
+
+        RequestVoteReplyProto reply =
+                RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(request);
+
+        assertThat(reply.getServerReply().getSuccess()).isFalse();
+        assertThat(append(1, 1, 1).join().getResult()).isEqualTo(AppendResult.SUCCESS);
+    }
+
     @Test
     void aFollowerThatCannotApplyWithholdsRepliesAndThenRefusesEntries() {
         follower.refusesEntries = true;

@@ -3,6 +3,7 @@
 package io.mortise.protocol.kafka.handler;
 
 import io.mortise.protocol.kafka.coordinator.GroupConfigs;
+import io.mortise.protocol.kafka.session.KafkaConnection;
 import io.mortise.protocol.kafka.session.Request;
 import io.mortise.protocol.kafka.session.RequestHandler;
 import io.mortise.spi.TenantId;
@@ -41,7 +42,7 @@ public final class ListConfigResourcesHandler
             response.setErrorCode(Errors.UNSUPPORTED_VERSION.code());
         } else {
             for (Type type : types) {
-                for (String name : names(type, Services.tenant(request.connection()))) {
+                for (String name : names(type, request.connection())) {
                     response.configResources()
                             .add(
                                     new ConfigResource()
@@ -63,13 +64,14 @@ public final class ListConfigResourcesHandler
                 : asked.stream().map(Type::forId).distinct().toList();
     }
 
-    private List<String> names(Type type, TenantId tenant) {
+    private List<String> names(Type type, KafkaConnection connection) {
+        TenantId tenant = Services.tenant(connection);
+        var cluster = AdvertisedCluster.of(connection, services.broker());
         return switch (type) {
             case GROUP -> groups.groups(tenant);
             case BROKER ->
-                    services.broker().nodes().stream()
-                            .map(it -> Integer.toString(it.id()))
-                            .toList();
+                    (cluster.spread() ? cluster.nodes() : services.broker().nodes())
+                            .stream().map(it -> Integer.toString(it.id())).toList();
             case TOPIC ->
                     services.topics().all(tenant).stream()
                             .filter(Services::visible)

@@ -36,9 +36,9 @@ collectors() {
                 --topic=perf "--rate=$rate_kafka" "--warmup=$warmup" "--seconds=$seconds"
             kill_pid "$pid"
         done << SET
-Serial-shipped
-G1 -XX:-UseSerialGC -XX:+UseG1GC
-ZGC -XX:-UseSerialGC -XX:+UseZGC -XX:SoftMaxHeapSize=96m
+Serial
+G1 -XX:+UseG1GC
+ZGC -Xmx4g
 SET
     done
     echo "Publish to acknowledgement at a fixed rate, durability DISK, 4 partitions, engine segment, after $warmup s for $seconds s, median of $runs (longest stop: of all runs); stops of warm-up counted, of the start not"
@@ -46,7 +46,7 @@ SET
         [ $load = mqtt ] && echo "MQTT QoS 1, 8 pairs, 64 B, $rate_mqtt messages/s, delivered to 8 subscribers"
         [ $load = kafka ] && echo "Kafka produce, acks=all, 1 KB, linger 0, $rate_kafka records/s"
         printf '%-16s %9s %8s %9s %9s %9s %9s %8s %8s %12s %12s\n' collector msg/s CPU_us p50_us p99_us p99.9_us max_us RSS_MiB stops longest_ms all_stops_ms
-        for name in Serial-shipped G1 ZGC; do
+        for name in Serial G1 ZGC; do
             printf '%-16s' "$name"
             key=$work/gc-$load-$name.txt
             printf ' %9s %8s %9s %9s %9s %9s %8s %8s %12s %12s\n' "$(of "$key" rate)" "$(of "$key" cpu_us)" "$(of "$key" ack_p50_us)" \

@@ -81,7 +81,7 @@ parts() {
         message_once >> "$work/part-message.txt"
     done
     echo
-    echo "By part: each start has one part more than the one above; Serial (shipped), AOT cache there; RSS $part_settle s later; median of $runs; 10 ms is one tick"
+    echo "By part: each start has one part more than the one above; Serial, AOT cache there; RSS $part_settle s later; median of $runs; 10 ms is one tick"
     printf '%-36s %10s %10s %10s %10s\n' part CPU_ms sum RSS_MiB sum
     cpu_before=0 rss_before=0
     part_row "JVM (empty main, same flags)" "$work/part-jvm.txt"
@@ -94,9 +94,9 @@ parts() {
 
 collector_set() {
     cat << SET
-Serial-shipped
-G1 -XX:-UseSerialGC -XX:+UseG1GC
-ZGC -XX:-UseSerialGC -XX:+UseZGC -XX:SoftMaxHeapSize=96m
+Serial
+G1 -XX:+UseG1GC
+ZGC -Xmx4g
 SET
 }
 

@@ -15,6 +15,7 @@ import io.mortise.kernel.runtime.CarrierWatchdog;
 import io.mortise.kernel.runtime.GcWatchdog;
 import io.mortise.kernel.runtime.JvmMemory;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.kernel.runtime.SoftHeapLimit;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 
@@ -300,6 +301,7 @@ public final class Main {
             return 0;
         }
         GcWatchdog.start();
+        SoftHeapLimit.start();
         CarrierWatchdog.start();
         builder.usualPorts().heap(JvmMemory.HEAP);
         UsersFile users = conf(directories).users();

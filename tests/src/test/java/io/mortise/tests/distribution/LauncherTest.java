@@ -8,6 +8,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -50,6 +52,7 @@ final class LauncherTest {
             Path copy = Files.copy(SCRIPTS.resolve(script), home.resolve("bin").resolve(script));
             assertThat(copy.toFile().setExecutable(true)).isTrue();
         }
+        Files.writeString(home.resolve("bin/heap-size"), "echo 500");
         program("kernel");
         program("cli");
         training();
@@ -146,6 +149,7 @@ final class LauncherTest {
     /** The JVM would run the classes of the old jar. */
     @Test
     void aCacheOfOtherJarsIsNotUsedAndTrainingReplacesIt() throws Exception {
+        environment = Map.of("MORTISE_JAVA_OPTS", "-Xmx300m");
         mortise("on", "train");
         Path old = onlyFile(home.resolve("lib/cache"));
         jar(
@@ -165,7 +169,8 @@ final class LauncherTest {
         mortise("on", "train");
         environment =
                 Map.of(
-                        "MORTISE_JAVA_OPTS", "-Xmx40g -Dagent.port=9404 --add-modules java.sql",
+                        "MORTISE_JAVA_OPTS",
+                                "-Xmx40g -XX:+UseG1GC -Dagent.port=9404 --add-modules java.sql",
                         "JAVA_TOOL_OPTIONS", "-Dagent.port=9405");
         assertThat(start().output()).contains("kernel[start").doesNotContain("-XX:AOTCache");
         assertThat(awaitCache())
@@ -202,6 +207,48 @@ final class LauncherTest {
         assertThat(start().output()).contains("kernel[start").doesNotContain("-XX:AOTCache");
         assertThat(busy).isDirectory();
         assertThat(cache).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1024, '', false, Serial",
+        "1025, '', false, Z",
+        "512, '', true, Serial",
+        "513, '', true, Z",
+        "6000, -Xmx4g -Xmx64m, true, Serial",
+        "100, -XX:MaxHeapSize=2147483648, false, Z",
+        "100, -XX:MaxRAM=4g -XX:MaxRAMPercentage=50, false, Z",
+        "6000, -XX:MaxRAM=1g, true, Serial",
+        "6000, -XX:+UseSerialGC, true, Serial"
+    })
+    void theCollectorDependsOnTheHeapAndTheRole(
+            int megabytes, String options, boolean inCluster, String collector) throws Exception {
+        Files.writeString(home.resolve("bin/heap-size"), "echo " + megabytes);
+        Files.writeString(
+                Files.createDirectory(home.resolve("conf")).resolve("mortise.yaml"),
+                inCluster ? "cluster:\n  key: k\n" : "# cluster:\n");
+        environment = Map.of("MORTISE_JAVA_OPTS", options);
+
+        Run run = mortise("off", "start");
+
+        assertThat(run.exit()).isZero();
+        assertThat(run.output()).containsOnlyOnce("GC").contains("-XX:+Use" + collector + "GC");
+        assertThat(run.output().contains("-Dmortise.heap.adaptive"))
+                .isEqualTo(collector.equals("Z"));
+    }
+
+    @Test
+    void trainingMakesACacheForEachCollector() throws Exception {
+        mortise("on", "train");
+
+        for (String collector : List.of("Serial", "Z")) {
+            environment = Map.of("MORTISE_JAVA_OPTS", collector.equals("Z") ? "-Xmx2g" : "");
+            String cache = start().output().replaceAll("(?s).*-XX:AOTCache=(.*?\\.aot).*", "$1");
+            assertThat(Path.of(cache))
+                    .hasParent(home.resolve("lib/cache"))
+                    .content()
+                    .contains("-XX:+Use" + collector + "GC");
+        }
     }
 
     @Test

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -62,13 +64,13 @@ final class SmallHeapTest {
     private volatile boolean checksHealth;
 
     private void start(int heapMegabytes, String config) throws Exception {
+        start("-Xmx" + heapMegabytes + "m", config);
+    }
+
+    private void start(String options, String config) throws Exception {
         broker =
                 new BrokerProcess(directory, config)
-                        .under(
-                                "env",
-                                "MORTISE_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xmx"
-                                        + heapMegabytes
-                                        + "m");
+                        .under("env", "MORTISE_JAVA_OPTS=-XX:TieredStopAtLevel=1 " + options);
         http = new Http(client, broker.adminPort(), broker.data());
         startBroker();
     }
@@ -107,9 +109,10 @@ final class SmallHeapTest {
         }
     }
 
-    @Test
-    void aFullHeapRefusesServesRestartsAndRecovers() throws Exception {
-        start(128, "");
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx128m", "-Xmx256m -XX:+UseZGC -Dmortise.heap.adaptive=true"})
+    void aFullHeapRefusesServesRestartsAndRecovers(String options) throws Exception {
+        start(options, "");
         http.createTopic("t", 50);
         http.publish("t", 10);
         String metadata = "m".repeat(500);

@@ -43,6 +43,8 @@ public final class SharedAotCache {
         var builder = new ProcessBuilder(home.resolve("bin/mortise").toString(), "train");
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("MORTISE_TRAINING_MESSAGES", "300");
+        // The heaps of tests are small, so they need no cache for ZGC.
+        builder.environment().put("MORTISE_JAVA_OPTS", "-Xmx512m");
         builder.redirectErrorStream(true).redirectOutput(log.toFile());
         if (builder.start().onExit().join().exitValue() != 0) {
             throw new IOException("mortise train failed:\n" + Files.readString(log));

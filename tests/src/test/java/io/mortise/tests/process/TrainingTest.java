@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mortise.connector.testing.TestTools;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,15 +28,18 @@ final class TrainingTest {
                     "io.mortise.protocol.amqp.handler.Deliveries",
                     "io.mortise.protocol.mqtt.handler.PublishHandler");
 
-    /** In one test, since the JVM takes seconds to write a cache. */
-    @Test
-    void theCacheHoldsEveryProtocolAndServesAMovedHome(@TempDir Path folder) throws Exception {
+    /** One test for each collector, since the JVM takes seconds to write a cache. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx512m", "-Xmx2g"})
+    void theCacheHoldsEveryProtocolAndServesAMovedHome(String heap, @TempDir Path folder)
+            throws Exception {
         TestTools.require("mosquitto_pub", "kcat", "amqp-publish");
         Path staged = BrokerProcess.copyWithoutCache(folder.resolve("staged"));
         String said =
                 run(
                         "env",
                         "MORTISE_TRAINING_MESSAGES=300",
+                        "MORTISE_JAVA_OPTS=" + heap,
                         "MORTISE_LOGS__DIRECTORIES=[" + folder.resolve("disk") + "]",
                         staged + "/bin/mortise",
                         "train");
@@ -50,7 +54,9 @@ final class TrainingTest {
         Path home = Files.move(staged, folder.resolve("installed"));
         Path classes = folder.resolve("classes.log");
         // With AOTMode=on the JVM ends if it cannot use the cache.
-        String options = "MORTISE_JAVA_OPTS=-XX:AOTMode=on -Xmx1g -Xlog:class+load:file=" + classes;
+        String options =
+                "MORTISE_JAVA_OPTS=-XX:AOTMode=on %s -Xlog:class+load:file=%s"
+                        .formatted(heap, classes);
         try (var broker = new BrokerProcess(home, folder.resolve("broker"), "")) {
             broker.under("env", "MORTISE_AOT=on", options).start();
             Tool.run(broker, "mosquitto_pub -t device/number -q 1 -m 1");

@@ -35,6 +35,6 @@ public interface Heap {
     /** Returns the bytes that were live after the last collection of long-lived objects. */
     long liveBytes();
 
-    /** Collects all garbage, so that {@link #liveBytes} is current. Stops the application. */
+    /** Collects all garbage, so that {@link #liveBytes} is current. May stop the application. */
     void collect();
 }

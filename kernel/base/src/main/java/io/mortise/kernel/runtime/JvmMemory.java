@@ -11,6 +11,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Reads how full the memory of this JVM is. */
 public final class JvmMemory {
@@ -46,21 +47,46 @@ public final class JvmMemory {
         return (double) used / PlatformDependent.maxDirectMemory();
     }
 
-    /** Returns how long collections have stopped the application since the JVM started. */
+    /**
+     * Returns how long collections have stopped the application since the JVM started. ZGC stops
+     * only the threads that find no memory, so the time of its full collections counts instead.
+     */
     public static long pausedMillis() {
+        return collectionMillis(
+                name ->
+                        name.equals("ZGC Major Cycles")
+                                || !name.matches(".*(Cycles|Concurrent).*"));
+    }
+
+    /** Returns how long ZGC has collected the young generation alone since the JVM started. */
+    static long youngCycleMillis() {
+        return collectionMillis("ZGC Minor Cycles"::equals);
+    }
+
+    private static long collectionMillis(Predicate<String> collector) {
         return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .filter(it -> !it.getName().matches(".*(Cycles|Concurrent).*"))
+                .filter(it -> collector.test(it.getName()))
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime)
                 .sum();
     }
 
     private static final class OldGeneration implements Heap {
-        /** Only the pools of old generations support a usage threshold. */
+        private static final String ZGC_YOUNG = "ZGC Young Generation";
+
+        /** Of the other young generations, none supports a usage threshold. */
         private static final List<MemoryPoolMXBean> POOLS =
-                ManagementFactory.getMemoryPoolMXBeans().stream()
-                        .filter(it -> it.getType() == MemoryType.HEAP)
-                        .filter(MemoryPoolMXBean::isUsageThresholdSupported)
-                        .toList();
+                pools(it -> it.isUsageThresholdSupported() && !it.getName().equals(ZGC_YOUNG));
+
+        /** ZGC may keep survivors there for many collections, and has no limit on their size. */
+        private static final List<MemoryPoolMXBean> SURVIVORS =
+                pools(it -> it.getName().equals(ZGC_YOUNG));
+
+        private static List<MemoryPoolMXBean> pools(Predicate<MemoryPoolMXBean> wanted) {
+            return ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(it -> it.getType() == MemoryType.HEAP)
+                    .filter(wanted)
+                    .toList();
+        }
 
         static long maxBytes() {
             return POOLS.stream()
@@ -78,7 +104,7 @@ public final class JvmMemory {
 
         @Override
         public long occupiedBytes() {
-            long bytes = 0;
+            long bytes = collectedBytes(SURVIVORS);
             for (MemoryPoolMXBean pool : POOLS) {
                 bytes += pool.getUsage().getUsed();
             }
@@ -87,8 +113,12 @@ public final class JvmMemory {
 
         @Override
         public long liveBytes() {
+            return collectedBytes(POOLS);
+        }
+
+        private static long collectedBytes(List<MemoryPoolMXBean> pools) {
             long bytes = 0;
-            for (MemoryPoolMXBean pool : POOLS) {
+            for (MemoryPoolMXBean pool : pools) {
                 MemoryUsage collected = pool.getCollectionUsage();
                 if (collected != null) {
                     bytes += Math.min(collected.getUsed(), pool.getUsage().getUsed());

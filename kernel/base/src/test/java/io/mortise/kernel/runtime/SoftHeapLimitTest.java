@@ -1,0 +1,37 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class SoftHeapLimitTest {
+    private static final long MB = 1 << 20;
+
+    private final SoftHeapLimit limit = new SoftHeapLimit(4_000 * MB);
+
+    private long after(int samples, long longLivedMegabytes, long collectingMillis) {
+        long bytes = 0;
+        for (int i = 0; i < samples; i++) {
+            bytes = limit.next(longLivedMegabytes * MB, collectingMillis);
+        }
+        return bytes / MB;
+    }
+
+    @Test
+    void theLimitFollowsTheStateUpToTheHeap() {
+        assertThat(after(1, 40, 0)).isEqualTo(50 + 48);
+        assertThat(after(1, 2_000, 0)).isEqualTo(2_500 + 48);
+        assertThat(after(1, 3_500, 0)).isEqualTo(4_000);
+    }
+
+    @Test
+    void theRoomForGarbageGrowsWithTheCollectionsAndShrinksAfterwards() {
+        assertThat(after(1, 0, 80)).as("one collection").isEqualTo(48);
+        assertThat(after(100, 0, 80)).isEqualTo(384);
+        assertThat(after(200, 0, 10)).as("a steady load").isEqualTo(384);
+        assertThat(after(200, 0, 0)).isEqualTo(48);
+    }
+}

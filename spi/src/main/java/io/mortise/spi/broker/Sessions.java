@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /** The registry of sessions. */
 @ProviderType
@@ -21,6 +22,20 @@ public interface Sessions {
      * is durable. All later calls to the session and its receiver are made on that loop as well.
      */
     void open(SessionRequest request, Receiver receiver, OpenCallback callback);
+
+    /**
+     * Opens a session like the overload without {@code gone}. If the client disconnects while the
+     * request waits, the request is refused and takes no session over from another connection.
+     *
+     * @param gone returns true if the client has disconnected. It may be called from any thread
+     */
+    default void open(
+            SessionRequest request,
+            BooleanSupplier gone,
+            Receiver receiver,
+            OpenCallback callback) {
+        open(request, receiver, callback);
+    }
 
     /**
      * The parameters with which a connection opens a session.

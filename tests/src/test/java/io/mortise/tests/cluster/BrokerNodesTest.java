@@ -201,6 +201,25 @@ class BrokerNodesTest {
     }
 
     @Test
+    void aNodeWhoseEventLoopHangsAtAFailoverLosesItsLease() throws Exception {
+        try (var third = cluster.startBrokerNode(15, "");
+                var hung = new PausableClient(third, "hung", "hung/#")) {
+            Device neighbour = device(third, "neighbour");
+            hung.pause();
+
+            cluster.failOver();
+
+            Await.until("the end of the node's connections", () -> !neighbour.isConnected());
+            try (var elsewhere = device(first, "neighbour")) {
+                assertThat(elsewhere.sessionPresent()).isTrue();
+            }
+            Await.until("the node's next lease", third::isActive);
+            device(third, "newcomer").close();
+            hung.resume();
+        }
+    }
+
+    @Test
     void aNodeReceivesABatchOnceAndOnlyIfItIsRead() throws Exception {
         List<Device> readers =
                 IntStream.range(0, 20)

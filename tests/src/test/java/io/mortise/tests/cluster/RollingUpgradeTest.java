@@ -10,15 +10,20 @@ import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.process.ChildProcess;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -29,15 +34,24 @@ import java.util.stream.IntStream;
 @Tag("deep")
 @Tag("no-rerun")
 class RollingUpgradeTest {
-    private static final String PREVIOUS_COMMIT = "6995f8d4";
+    private static final String PREVIOUS_COMMIT = "2212b56e";
+    private static final String RAISED = "Raised the format version";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
+    private static Path previous;
+    private static Path current;
+
+    @BeforeAll
+    static void build(@TempDir Path folder) throws Exception {
+        previous = previousRelease(folder);
+        current = BrokerProcess.distribution();
+    }
+
     @Test
     void nodesOfBothReleasesLeadAndTheLevelRisesWithTheLastUpgrade() throws Exception {
-        Path previous = previousRelease();
-        Path current = BrokerProcess.distribution();
+
         try (var postgres = new PostgresServer();
                 var cluster = new ClusterProcesses(directory, 3, FaultRun.BROKER_CONFIG);
                 var run = new FaultRun(cluster)) {
@@ -52,7 +66,7 @@ class RollingUpgradeTest {
             restart(cluster, run, second, current);
             restart(cluster, run, last, previous); // The new release must lead meanwhile.
             assertThat(cluster.node(first).command("cluster", "status"))
-                    .contains("feature level 1", "node " + last + " runs the older release");
+                    .contains("feature level 8", "node " + last + " runs the older release");
 
             int undone = cluster.awaitActive() == first ? first : second;
             restart(cluster, run, undone, previous);
@@ -60,8 +74,7 @@ class RollingUpgradeTest {
             restart(cluster, run, last, current);
             Path properties = cluster.node(last).data().resolve("meta.properties");
             cluster.await(
-                    "the new format version",
-                    () -> cluster.node(last).log().contains("Raised the format version"));
+                    "the new format version", () -> cluster.node(last).log().contains(RAISED));
             assertThat(properties)
                     .content()
                     .contains("format.version=" + FeatureLevel.LATEST.formatVersion());
@@ -74,6 +87,36 @@ class RollingUpgradeTest {
         }
     }
 
+    /** The clients use only the broker nodes. Their streams have both releases at either end. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aClusterWithBrokerNodesIsUpgradedInEitherOrder(boolean membersFirst) throws Exception {
+        try (var postgres = new PostgresServer();
+                var cluster = new ClusterProcesses(directory, 3, FaultRun.BROKER_CONFIG);
+                var run = new FaultRun(cluster)) {
+            List<Integer> brokerNodes = List.of(cluster.addBrokerNode(), cluster.addBrokerNode());
+            IntStream.range(0, 5).forEach(id -> cluster.node(id).installFrom(previous));
+            cluster.start();
+            run.start(postgres, directory);
+            int active = cluster.awaitInSync();
+            List<Integer> order =
+                    new ArrayList<>(List.of((active + 1) % 3, (active + 2) % 3, active));
+            order.addAll(membersFirst ? 3 : 0, brokerNodes);
+
+            for (int id : order) {
+                assertThat(cluster.node(0).log()).doesNotContain(RAISED);
+                restart(cluster, run, id, current);
+            }
+
+            cluster.await("the new format version", () -> cluster.node(0).log().contains(RAISED));
+            run.beginBurst();
+            int last = cluster.awaitInSync();
+            cluster.kill(last);
+            run.awaitProgress(run.recordFault("a failover at the new level"));
+            run.stopAndCheck();
+        }
+    }
+
     /** Follows the manual's procedure for one node. */
     private static void restart(ClusterProcesses cluster, FaultRun run, int id, Path home)
             throws Exception {
@@ -82,20 +125,24 @@ class RollingUpgradeTest {
         run.awaitProgress(run.recordFault("the stop of node " + id));
         cluster.node(id).installFrom(home);
         cluster.restart(id);
-        cluster.node(id).command("cluster", "status", "--wait");
+        if (id < cluster.size()) {
+            cluster.node(id).command("cluster", "status", "--wait");
+        } else {
+            cluster.await("broker node " + id, cluster.node(id)::ready);
+        }
     }
 
-    private Path previousRelease() throws IOException, InterruptedException {
+    private static Path previousRelease(Path folder) throws IOException, InterruptedException {
         String given = System.getProperty("mortise.previous");
         if (given != null) {
             return Path.of(given);
         }
-        Path tree = Files.createDirectory(directory.resolve("previous"));
+        Path tree = Files.createDirectory(folder.resolve("previous"));
         ChildProcess.run("git -C .. archive %s | tar -x -C '%s'".formatted(PREVIOUS_COMMIT, tree));
         var builder = new ProcessBuilder(tree.resolve("mortise").toString(), "help");
         try (var build = new ChildProcess(builder, null, Duration.ofMinutes(20))) {
             build.succeeds();
         }
-        return tree.resolve("distribution/target/mortise-0.6.0-SNAPSHOT");
+        return tree.resolve("distribution/target/mortise-0.7.0-SNAPSHOT");
     }
 }

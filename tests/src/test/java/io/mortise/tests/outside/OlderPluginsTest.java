@@ -62,21 +62,35 @@ class OlderPluginsTest {
     @ParameterizedTest
     @MethodSource("releases")
     void areInstalledAndServe(Path release) throws Exception {
+        Path store = release.resolve("my-objects.jar"); // Since 0.7.0.
+        String storeSettings =
+                "  my-objects: {path: '%s'}\nremoteStorage: {store: my-objects}\n"
+                        .formatted(Files.createDirectory(folder.resolve("bucket")));
         try (EmbeddedBroker broker =
                 EmbeddedBroker.builder(folder.resolve("data"))
                         .bundles(Shipped.home().resolve("plugins"))
-                        .config(SETTINGS)
+                        .config(Files.exists(store) ? SETTINGS + storeSettings : SETTINGS)
                         .start()) {
             for (String plugin : List.of("my-storage", "my-files", "my-lines", "my-keys")) {
-                try (InputStream jar = Files.newInputStream(release.resolve(plugin + ".jar"))) {
-                    assertThat(broker.plugins().install(broker.plugins().receive(jar)).state())
-                            .isEqualTo(PluginState.ACTIVE);
-                }
+                install(broker, release.resolve(plugin + ".jar"));
+            }
+            if (Files.exists(store)) {
+                install(broker, store);
+                Await.until(
+                        "a backup in the store",
+                        () -> Files.exists(folder.resolve("bucket/backups")));
             }
             StoredTopic.check(broker, "my-storage");
             carriesToAFile(broker, release);
             speaksLines(broker);
             letsInByKey(broker);
+        }
+    }
+
+    private static void install(EmbeddedBroker broker, Path file) throws Exception {
+        try (InputStream jar = Files.newInputStream(file)) {
+            assertThat(broker.plugins().install(broker.plugins().receive(jar)).state())
+                    .isEqualTo(PluginState.ACTIVE);
         }
     }
 

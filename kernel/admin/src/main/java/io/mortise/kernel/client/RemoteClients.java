@@ -3,20 +3,23 @@
 
 package io.mortise.kernel.client;
 
-import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.client.ClientFrames.ClientActivity;
+import io.mortise.kernel.client.ClientFrames.ClientList;
+import io.mortise.kernel.client.ClientFrames.CloseClient;
+import io.mortise.kernel.client.ClientFrames.DescribeClient;
+import io.mortise.kernel.client.ClientFrames.Row;
+import io.mortise.kernel.link.Body;
+import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
 import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.ClientControl;
 import io.mortise.kernel.listener.Listeners;
-import io.mortise.spi.TenantId;
 import io.mortise.spi.protocol.ConnectedClient.Activity;
-import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
-
-import org.jspecify.annotations.Nullable;
+import io.netty.buffer.Unpooled;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -31,45 +34,57 @@ public final class RemoteClients {
 
     /** Answers the active node. Called on a broker node, on the stream's event loop. */
     public static void serve(NodeStream stream, Listeners listeners, Executor background) {
-        stream.on(
-                Op.CLIENTS,
-                (_, reply) ->
-                        background.execute(
-                                () -> {
-                                    ByteBuf all = Wire.body();
-                                    listeners.eachClient(client -> write(all, client));
-                                    reply.send(all);
-                                }));
+        stream.on(Signal.CLIENTS, reply -> background.execute(() -> reply.send(list(listeners))));
         stream.on(
                 Op.CLIENT_ACTIVITY,
-                (body, reply) ->
+                DescribeClient::read,
+                (request, reply) ->
                         background.execute(
                                 () ->
                                         withClient(
                                                 listeners,
-                                                body,
-                                                reply,
-                                                it -> it.activity().thenApply(NodeJson::body))));
-        stream.on(
-                Op.CLIENT_CLOSE,
-                (body, reply) ->
-                        background.execute(
-                                () ->
-                                        withClient(
-                                                listeners,
-                                                body,
+                                                request.id(),
                                                 reply,
                                                 it ->
-                                                        it.close(Wire.getText(body))
-                                                                .thenApply(_ -> Wire.body()))));
+                                                        it.activity()
+                                                                .thenApply(ClientActivity::new))));
+        stream.on(
+                Op.CLIENT_CLOSE,
+                CloseClient::read,
+                (request, reply) ->
+                        background.execute(
+                                () ->
+                                        withClient(
+                                                listeners,
+                                                request.id(),
+                                                reply,
+                                                it ->
+                                                        it.close(request.reason())
+                                                                .thenApply(_ -> Encoded.EMPTY))));
+    }
+
+    private static ClientList list(Listeners listeners) {
+        List<Row> rows = new ArrayList<>();
+        listeners.eachClient(
+                it ->
+                        rows.add(
+                                new Row(
+                                        it.id(),
+                                        it.name(),
+                                        it.plugin(),
+                                        it.listener(),
+                                        it.address(),
+                                        it.principal(),
+                                        it.encrypted(),
+                                        it.sinceMillis())));
+        return new ClientList(rows);
     }
 
     private static void withClient(
             Listeners listeners,
-            ByteBuf body,
+            String id,
             Reply reply,
-            Function<ClientControl, CompletionStage<ByteBuf>> action) {
-        String id = Wire.getText(body);
+            Function<ClientControl, CompletionStage<? extends Body>> action) {
         List<ClientControl> found = new ArrayList<>();
         listeners.eachClient(
                 client -> {
@@ -84,44 +99,21 @@ public final class RemoteClients {
         }
     }
 
-    private static void write(ByteBuf out, Client client) {
-        List.of(client.id(), client.name(), client.plugin(), client.listener(), client.address())
-                .forEach(it -> Wire.putText(out, it));
-        putPrincipal(out, client.principal())
-                .writeBoolean(client.encrypted())
-                .writeLong(client.sinceMillis());
-    }
-
-    static ByteBuf putPrincipal(ByteBuf out, @Nullable Principal principal) {
-        out.writeBoolean(principal != null);
-        return principal == null
-                ? out
-                : Wire.putText(Wire.putText(out, principal.tenant().name()), principal.name())
-                        .writeBoolean(principal.anonymous());
-    }
-
-    static @Nullable Principal getPrincipal(ByteBuf in) {
-        return in.readBoolean()
-                ? new Principal(new TenantId(Wire.getText(in)), Wire.getText(in), in.readBoolean())
-                : null;
-    }
-
     /** Visits the clients of a node, or none if its stream closes. Blocks. */
     public static void visit(int nodeId, NodeStream stream, Consumer<Client> visitor) {
-        ByteBuf in = stream.call(Op.CLIENTS, Wire.body()).exceptionally(_ -> Wire.body()).join();
-        while (in.isReadable()) {
-            String id = Wire.getText(in);
+        ByteBuf body = stream.call(Signal.CLIENTS).exceptionally(_ -> Unpooled.EMPTY_BUFFER).join();
+        for (Row it : ClientList.read(body).rows()) {
             visitor.accept(
                     new Client(
-                            id,
-                            Wire.getText(in),
-                            Wire.getText(in),
-                            Wire.getText(in),
-                            Wire.getText(in),
-                            getPrincipal(in),
-                            in.readBoolean(),
-                            in.readLong(),
-                            new Control(nodeId, stream, id)));
+                            it.id(),
+                            it.name(),
+                            it.plugin(),
+                            it.listener(),
+                            it.address(),
+                            it.principal(),
+                            it.encrypted(),
+                            it.sinceMillis(),
+                            new Control(nodeId, stream, it.id())));
         }
     }
 
@@ -129,18 +121,16 @@ public final class RemoteClients {
             implements ClientControl {
         @Override
         public CompletionStage<Activity> activity() {
-            return stream.call(Op.CLIENT_ACTIVITY, Wire.putText(Wire.body(), id))
+            return stream.call(new DescribeClient(id))
                     .handle(
                             (body, failure) ->
-                                    failure == null && body.isReadable()
-                                            ? NodeJson.decode(body, Activity.class)
-                                            : UNKNOWN);
+                                    failure == null ? ClientActivity.read(body).activity() : null)
+                    .thenApply(activity -> activity == null ? UNKNOWN : activity);
         }
 
         @Override
         public CompletionStage<Void> close(String reason) {
-            return stream.call(Op.CLIENT_CLOSE, Wire.putText(Wire.putText(Wire.body(), id), reason))
-                    .thenAccept(_ -> {});
+            return stream.call(new CloseClient(id, reason)).thenAccept(_ -> {});
         }
     }
 }

@@ -3,12 +3,17 @@
 
 package io.mortise.kernel.client;
 
-import io.mortise.kernel.cluster.NodeJson;
+import io.mortise.kernel.client.ClientFrames.Event;
+import io.mortise.kernel.client.ClientFrames.Packet;
+import io.mortise.kernel.client.ClientFrames.ReportEvent;
+import io.mortise.kernel.client.ClientFrames.ReportPacket;
+import io.mortise.kernel.client.ClientFrames.Selector;
+import io.mortise.kernel.client.ClientFrames.Wanted;
 import io.mortise.kernel.config.ClientsConfig;
+import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Uplink;
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
@@ -20,12 +25,9 @@ import io.mortise.spi.security.Principal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,21 +37,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * sends events and traced packets to the active node. Thread-safe.
  */
 public final class RemoteSupervision implements ClientSupervision, AutoCloseable {
-    record Selector(String tenant, @Nullable String clientId, @Nullable String filter) {}
-
-    record Wanted(boolean events, List<Selector> traces) {}
-
-    record Event(String kind, Map<String, Object> details) {}
-
-    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-    record Packet(
-            boolean inbound,
-            String type,
-            @Nullable String topic,
-            List<String> filters,
-            byte @Nullable [] beginning,
-            int payloadBytes,
-            Map<String, Object> fields) {}
 
     private final BanList bans;
     private final FlappingDetector flapping;
@@ -76,44 +63,39 @@ public final class RemoteSupervision implements ClientSupervision, AutoCloseable
     public static void serve(NodeStream stream, ClientSupervisor supervisor) {
         stream.on(
                 Op.CLIENT_EVENT,
-                (body, reply) -> {
-                    ClientSupervision.Client client = readClient(body);
-                    Event event = NodeJson.decode(body, Event.class);
-                    supervisor.recordEvent(client, event.kind, event.details);
+                ReportEvent::read,
+                (it, reply) -> {
+                    supervisor.recordEvent(it.client(), it.event().kind(), it.event().details());
                     reply.complete(null);
                 });
         stream.on(
                 Op.TRACED_PACKET,
-                (body, _) -> {
-                    ClientSupervision.Client client = readClient(body);
-                    Packet it = NodeJson.decode(body, Packet.class);
-                    supervisor
-                            .traces()
-                            .add(
-                                    client,
-                                    new TracedPacket(
-                                            it.inbound,
-                                            it.type,
-                                            it.topic,
-                                            it.filters,
-                                            it.beginning == null
-                                                    ? null
-                                                    : Unpooled.wrappedBuffer(it.beginning),
-                                            it.fields),
-                                    it.payloadBytes);
-                });
+                ReportPacket::read,
+                (it, _) ->
+                        supervisor
+                                .traces()
+                                .add(it.client(), traced(it.packet()), it.packet().payloadBytes()));
         Registration following =
                 supervisor
                         .traces()
                         .onChange(
                                 running ->
                                         stream.send(
-                                                Op.TRACES,
-                                                NodeJson.body(
-                                                        new Wanted(
-                                                                supervisor.recordsEvents(),
-                                                                selectors(running)))));
+                                                new Wanted(
+                                                        supervisor.recordsEvents(),
+                                                        selectors(running))));
         stream.onClose(following::close);
+    }
+
+    private static TracedPacket traced(Packet it) {
+        byte[] beginning = it.beginning();
+        return new TracedPacket(
+                it.inbound(),
+                it.type(),
+                it.topic(),
+                it.filters(),
+                beginning == null ? null : Unpooled.wrappedBuffer(beginning),
+                it.fields());
     }
 
     private static List<Selector> selectors(List<PacketTrace> running) {
@@ -128,41 +110,19 @@ public final class RemoteSupervision implements ClientSupervision, AutoCloseable
         stream = next;
         next.on(
                 Op.TRACES,
-                (body, _) -> {
-                    Wanted wanted = NodeJson.decode(body, Wanted.class);
-                    recordsEvents = wanted.events;
-                    traces =
-                            wanted.traces.stream()
-                                    .map(
-                                            it ->
-                                                    new PacketTrace(
-                                                            "",
-                                                            new PacketTrace.Spec(
-                                                                    new TenantId(it.tenant),
-                                                                    it.clientId,
-                                                                    it.filter,
-                                                                    ""),
-                                                            0,
-                                                            0))
-                                    .toList();
+                Wanted::read,
+                (wanted, _) -> {
+                    recordsEvents = wanted.events();
+                    traces = wanted.traces().stream().map(RemoteSupervision::selecting).toList();
                 });
     }
 
-    private static ByteBuf body(ClientSupervision.Client client, Object details) {
-        ByteBuf out =
-                RemoteClients.putPrincipal(
-                        Wire.putText(Wire.body(), client.clientId()), client.principal());
-        return Wire.putText(out, NetUtil.toAddressString(client.remote().getAddress()))
-                .writeShort(client.remote().getPort())
-                .writeBytes(NodeJson.encode(details));
-    }
-
-    private static ClientSupervision.Client readClient(ByteBuf in) {
-        return new ClientSupervision.Client(
-                Wire.getText(in),
-                RemoteClients.getPrincipal(in),
-                new InetSocketAddress(
-                        InetAddress.ofLiteral(Wire.getText(in)), in.readUnsignedShort()));
+    private static PacketTrace selecting(Selector it) {
+        return new PacketTrace(
+                "",
+                new PacketTrace.Spec(new TenantId(it.tenant()), it.clientId(), it.filter(), ""),
+                0,
+                0);
     }
 
     @Override
@@ -193,13 +153,12 @@ public final class RemoteSupervision implements ClientSupervision, AutoCloseable
             dropped.add(1);
             return;
         }
-        ByteBuf body = body(client, new Event(event, details));
-        queuedBytes.addAndGet(body.capacity());
+        Encoded request = Encoded.request(new ReportEvent(client, new Event(event, details)));
+        queuedBytes.addAndGet(request.bytes().capacity());
         events.call(
-                Op.CLIENT_EVENT,
-                body,
+                request,
                 (_, refusal) -> {
-                    queuedBytes.addAndGet(-body.capacity());
+                    queuedBytes.addAndGet(-request.bytes().capacity());
                     dropped.add(refusal == null ? 0 : 1);
                 });
     }
@@ -225,8 +184,7 @@ public final class RemoteSupervision implements ClientSupervision, AutoCloseable
                                     payload.readerIndex(),
                                     Math.min(length, PacketTrace.MAX_PAYLOAD_BYTES + 1));
             to.send(
-                    Op.TRACED_PACKET,
-                    body(
+                    new ReportPacket(
                             client,
                             new Packet(
                                     packet.inbound(),

@@ -5,7 +5,6 @@ package io.mortise.kernel.link;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -32,13 +31,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * One connection between a broker node and the active node. Frames arrive in the order in which
@@ -52,7 +53,7 @@ public final class NodeStream {
             new Refusal(Reason.NOT_LEADER, "the connection between the nodes has closed");
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStream.class);
-    private static final Op[] OPS = Op.values();
+
     private static final int HEADER_BYTES = 2 * Integer.BYTES + 1;
     private static final int PIECE_BYTES = 64 << 10;
     private static final int NO_RESPONSE = 0;
@@ -66,9 +67,9 @@ public final class NodeStream {
     /** Above this, the stream closes. The size of the largest frame so far is added. */
     private static final int MAX_UNSENT_BYTES = 128 << 20;
 
-    /** Handles one kind of request. */
-    public interface Handler {
-        void handle(ByteBuf body, Reply reply);
+    /** Handles one kind of request. The reply is thread-safe. */
+    public interface Handler<T> {
+        void handle(T request, Reply reply);
     }
 
     /** Receives a response, whose body is empty if the request was refused. */
@@ -76,49 +77,26 @@ public final class NodeStream {
         void completed(ByteBuf body, @Nullable Refusal refusal);
     }
 
-    /** Answers one request, unless its sender expects no response. Thread-safe. */
-    public final class Reply {
+    private final class StreamReply implements Reply {
         private final int id;
 
-        private Reply(int id) {
+        StreamReply(int id) {
             this.id = id;
         }
 
-        public void send(ByteBuf body) {
-            answer(Op.RESPONSE, body);
+        @Override
+        public void send(Body response) {
+            answer(Op.RESPONSE, response);
         }
 
-        /** Sends a refusal, or an empty response for null. */
-        public void complete(@Nullable Refusal refusal) {
-            if (refusal == null) {
-                send(Unpooled.EMPTY_BUFFER);
-            } else {
-                answer(Op.REFUSAL, Wire.putRefusal(Wire.body(), refusal));
-            }
+        @Override
+        public void refuse(Refusal refusal) {
+            answer(Op.REFUSAL, new Refused(refusal));
         }
 
-        /** Sends the result of a stage when it has completed. */
-        public void sendWhenDone(CompletionStage<ByteBuf> result) {
-            var _ =
-                    result.whenComplete(
-                            (body, failure) -> {
-                                Throwable cause = failure == null ? null : Stages.cause(failure);
-                                if (cause == null) {
-                                    send(body);
-                                } else {
-                                    complete(
-                                            cause instanceof RefusedException refused
-                                                    ? refused.refusal()
-                                                    : new Refusal(
-                                                            Reason.INTERNAL_ERROR,
-                                                            cause.toString()));
-                                }
-                            });
-        }
-
-        private void answer(Op op, ByteBuf body) {
+        private void answer(Op op, Body body) {
             if (id != NO_RESPONSE) {
-                enqueue(new Frame(op, id, body, null));
+                enqueue(new Frame(op, id, body.encode(), null));
             }
         }
     }
@@ -127,7 +105,8 @@ public final class NodeStream {
 
     private final Channel channel;
     private final BooleanSupplier valid;
-    private final Map<Op, Handler> handlers = new EnumMap<>(Op.class);
+    private final IntSupplier featureLevel;
+    private final Map<Op, Handler<ByteBuf>> handlers = new EnumMap<>(Op.class);
     private final Queue<Frame> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicLong unsentBytes = new AtomicLong();
     private final AtomicInteger largestBody = new AtomicInteger();
@@ -147,8 +126,10 @@ public final class NodeStream {
      * Takes over a connected channel.
      *
      * @param valid checked before each read and write; the stream closes if it returns false
+     * @param featureLevel returns the cluster's level as this node knows it
      */
-    public NodeStream(Channel channel, BooleanSupplier valid) {
+    public NodeStream(Channel channel, BooleanSupplier valid, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.channel = channel;
         this.valid = valid;
         channel.config()
@@ -161,8 +142,19 @@ public final class NodeStream {
         return channel.eventLoop();
     }
 
-    public void on(Op op, Handler handler) {
-        handlers.put(op, handler);
+    /** Sets the handler of a kind of request, whose body {@code reader} decodes. */
+    public <T extends Request> void on(
+            Op op, Function<ByteBuf, T> reader, Handler<? super T> handler) {
+        handlers.put(op, (body, reply) -> handler.handle(reader.apply(body), reply));
+    }
+
+    public void on(Signal signal, Consumer<Reply> handler) {
+        handlers.put(signal.op(), (_, reply) -> handler.accept(reply));
+    }
+
+    /** Returns true if the cluster's feature level allows a kind of request. Thread-safe. */
+    public boolean supports(Op op) {
+        return op.featureLevel() == Op.FIRST_LEVEL || op.featureLevel() <= featureLevel.getAsInt();
     }
 
     /** Runs a listener when the stream has closed, before its pending requests fail. */
@@ -191,20 +183,20 @@ public final class NodeStream {
         congested.add(task);
     }
 
-    /** Sends a request that gets no response. The body is not changed, and can be sent again. */
-    public void send(Op op, ByteBuf body) {
-        enqueue(new Frame(op, NO_RESPONSE, body, null));
+    /** Sends a request that gets no response. Like the other methods, it encodes it at once. */
+    public void send(Request request) {
+        enqueue(request, null);
     }
 
     /** Sends a request. The callback is called once. */
-    public void call(Op op, ByteBuf body, Callback callback) {
-        enqueue(new Frame(op, NO_RESPONSE, body, callback));
+    public void call(Request request, Callback callback) {
+        enqueue(request, callback);
     }
 
     /** Sends a request. The future fails with a {@link RefusedException}. */
-    public CompletableFuture<ByteBuf> call(Op op, ByteBuf body) {
+    public CompletableFuture<ByteBuf> call(Request request) {
         var result = new CompletableFuture<ByteBuf>();
-        call(op, body, completing(result));
+        call(request, completing(result));
         return result;
     }
 
@@ -216,6 +208,14 @@ public final class NodeStream {
                 result.completeExceptionally(refusal.asException());
             }
         };
+    }
+
+    private void enqueue(Request request, @Nullable Callback callback) {
+        if (!supports(request.op())) {
+            throw new IllegalStateException(
+                    request.op() + " needs feature level " + request.op().featureLevel());
+        }
+        enqueue(new Frame(request.op(), NO_RESPONSE, request.encode(), callback));
     }
 
     private void enqueue(Frame frame) {
@@ -259,7 +259,6 @@ public final class NodeStream {
         }
     }
 
-    @SuppressWarnings("EnumOrdinal")
     private ByteBuf nextPiece() {
         ByteBuf piece =
                 channel.alloc().ioBuffer(Math.clamp(unsentBytes.get(), HEADER_BYTES, PIECE_BYTES));
@@ -271,7 +270,7 @@ public final class NodeStream {
             }
             writing = frame.body.duplicate();
             piece.writeInt(writing.readableBytes())
-                    .writeByte(frame.op.ordinal())
+                    .writeByte(frame.op.code())
                     .writeInt(frame.callback == null ? frame.id : register(frame.callback));
         }
         unsentBytes.addAndGet(-piece.readableBytes());
@@ -315,8 +314,8 @@ public final class NodeStream {
             case RESPONSE -> requireNonNull(pending.remove(id)).completed(body, null);
             case REFUSAL ->
                     requireNonNull(pending.remove(id))
-                            .completed(Unpooled.EMPTY_BUFFER, Wire.getRefusal(body));
-            default -> requireNonNull(handlers.get(op), op::name).handle(body, new Reply(id));
+                            .completed(Unpooled.EMPTY_BUFFER, Refused.read(body).refusal());
+            default -> requireNonNull(handlers.get(op), op::name).handle(body, new StreamReply(id));
         }
     }
 
@@ -346,7 +345,7 @@ public final class NodeStream {
                 body = null;
                 header.clear();
                 received(
-                        OPS[header.getByte(Integer.BYTES)],
+                        Op.of(header.getUnsignedByte(Integer.BYTES)),
                         header.getInt(Integer.BYTES + 1),
                         current);
             }

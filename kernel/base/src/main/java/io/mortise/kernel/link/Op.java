@@ -3,61 +3,117 @@
 
 package io.mortise.kernel.link;
 
-/** The kinds of requests on a {@link NodeStream}. The ordinal is sent, so new kinds come last. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The kinds of frames on a {@link NodeStream}. A released code and its body never change: a changed
+ * body is a new kind, with the feature level from which all nodes understand it.
+ */
 public enum Op {
     // The stream itself.
-    RESPONSE,
-    REFUSAL,
+    RESPONSE(0),
+    REFUSAL(1),
     // The node's life cycle and metadata.
-    START,
-    HEARTBEAT,
-    LEAVE,
-    SYNC,
-    SNAPSHOT,
-    METADATA,
-    PROPOSE,
+    START(2),
+    HEARTBEAT(3),
+    LEAVE(4),
+    SYNC(5),
+    SNAPSHOT(6),
+    METADATA(7),
+    PROPOSE(8),
     // Mirrors.
-    OFFSETS,
-    READ,
-    UNWATCH,
-    FIND_OFFSET,
-    POSTINGS,
+    OFFSETS(9),
+    READ(10),
+    UNWATCH(11),
+    FIND_OFFSET(12),
+    POSTINGS(13),
     // Sessions in general.
-    OPEN,
-    ADOPT,
-    LISTED,
-    UNSTORED,
-    RETAINED_PAGE,
-    RETAINED_LOAD,
-    TABLE,
-    NEWEST_TABLE,
+    OPEN(14),
+    ADOPT(15),
+    LISTED(16),
+    UNSTORED(17),
+    RETAINED_PAGE(18),
+    RETAINED_LOAD(19),
+    TABLE(20),
+    NEWEST_TABLE(21),
     // One session, whose number begins the body.
-    PUBLISH,
-    RELEASE_ID,
-    EVENT,
-    BARRIER,
-    UNCLAIM,
-    UNSETTLED,
-    COUNT,
-    DISCARD_WILL,
-    RETURN,
-    END,
-    INSPECT,
+    PUBLISH(22),
+    RELEASE_ID(23),
+    EVENT(24),
+    BARRIER(25),
+    UNCLAIM(26),
+    UNSETTLED(27),
+    COUNT(28),
+    DISCARD_WILL(29),
+    RETURN(30),
+    END(31),
+    INSPECT(32),
     // One session's shared subscriptions.
-    GROUP_JOIN,
-    GROUP_COMMAND,
-    GROUP_LEFT,
-    GROUP_DELIVERY,
-    GROUP_UNSTORED,
-    GROUP_CLOSED,
+    GROUP_JOIN(33),
+    GROUP_COMMAND(34),
+    GROUP_LEFT(35),
+    GROUP_DELIVERY(36),
+    GROUP_UNSTORED(37),
+    GROUP_CLOSED(38),
     // Administration.
-    CLIENTS,
-    CLIENT_ACTIVITY,
-    CLIENT_CLOSE,
-    CLIENT_EVENT,
-    TRACES,
-    TRACED_PACKET,
+    CLIENTS(39),
+    CLIENT_ACTIVITY(40),
+    CLIENT_CLOSE(41),
+    CLIENT_EVENT(42),
+    TRACES(43),
+    TRACED_PACKET(44),
 
     // Tenants.
-    QUOTA_USE
+    QUOTA_USE(45),
+
+    // Requests that the same active node applies once.
+    NUMBERED_OPEN(46, 9),
+    CONFIRM_OPEN(47, 9),
+    NUMBERED(48, 9),
+    ANSWERED(49, 9);
+
+    /** The feature level of the first release with broker nodes. */
+    static final int FIRST_LEVEL = 7;
+
+    private static final @Nullable Op[] BY_CODE = new Op[1 << Byte.SIZE];
+
+    static {
+        for (Op op : values()) {
+            BY_CODE[op.code] = op;
+        }
+    }
+
+    private final int code;
+    private final int featureLevel;
+
+    Op(int code) {
+        this(code, FIRST_LEVEL);
+    }
+
+    Op(int code, int featureLevel) {
+        this.code = code;
+        this.featureLevel = featureLevel;
+    }
+
+    /**
+     * Returns the kind with a code from 0 to 255.
+     *
+     * @throws IllegalArgumentException if this release has none
+     */
+    public static Op of(int code) {
+        Op op = BY_CODE[code];
+        if (op == null) {
+            throw new IllegalArgumentException("unknown kind of frame: " + code);
+        }
+        return op;
+    }
+
+    public int code() {
+        return code;
+    }
+
+    /** Returns the lowest feature level at which this kind may be sent. */
+    public int featureLevel() {
+        return featureLevel;
+    }
 }

@@ -3,6 +3,7 @@
 
 package io.mortise.kernel.link;
 
+import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
 import io.netty.buffer.ByteBuf;
@@ -17,13 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 
 /**
  * A broker node's way to whichever node is active. It carries requests that may be repeated, which
  * wait through a failover. Callbacks run on the streams' event loop. Thread-safe.
  */
 public final class Uplink {
-    private record Request(Op op, ByteBuf body, NodeStream.Callback callback) {}
+    /** Completes a request that its caller no longer wants. */
+    public static final Refusal ABANDONED =
+            new Refusal(Reason.NOT_READY, "the client has disconnected");
+
+    private record Call(Encoded request, BooleanSupplier abandoned, NodeStream.Callback callback) {}
 
     private final Executor loop;
     private final List<Lane> lanes = new CopyOnWriteArrayList<>();
@@ -79,8 +85,7 @@ public final class Uplink {
     private void requestSync() {
         List<Runnable> covered = List.copyOf(awaitingSync);
         syncs.call(
-                Op.SYNC,
-                Unpooled.EMPTY_BUFFER,
+                Signal.SYNC,
                 (_, _) -> {
                     awaitingSync.subList(0, covered.size()).clear();
                     if (!awaitingSync.isEmpty()) {
@@ -107,54 +112,62 @@ public final class Uplink {
     /** Requests that are sent in order, with a limited number in flight. */
     public final class Lane {
         private final int maxInFlight;
-        private final ArrayDeque<Request> interrupted = new ArrayDeque<>();
-        private final ArrayDeque<Request> waiting = new ArrayDeque<>();
+        private final ArrayDeque<Call> interrupted = new ArrayDeque<>();
+        private final ArrayDeque<Call> waiting = new ArrayDeque<>();
         private int inFlight;
 
         private Lane(int maxInFlight) {
             this.maxInFlight = maxInFlight;
         }
 
-        public void call(Op op, ByteBuf body, NodeStream.Callback callback) {
+        public void call(Request request, NodeStream.Callback callback) {
+            call(request, () -> false, callback);
+        }
+
+        /**
+         * Sends a request, unless it is abandoned when it would be sent or repeated. It then
+         * completes with {@link #ABANDONED}.
+         */
+        public void call(Request request, BooleanSupplier abandoned, NodeStream.Callback callback) {
+            var call = new Call(Encoded.request(request), abandoned, callback);
             execute(
                     () -> {
-                        waiting.add(new Request(op, body, callback));
+                        waiting.add(call);
                         advance();
                     },
                     () -> callback.completed(Unpooled.EMPTY_BUFFER, NodeStream.BROKEN));
         }
 
         /** Sends a request. The future fails with a {@link RefusedException}. */
-        public CompletableFuture<ByteBuf> call(Op op, ByteBuf body) {
+        public CompletableFuture<ByteBuf> call(Request request) {
             var result = new CompletableFuture<ByteBuf>();
-            call(op, body, NodeStream.completing(result));
+            call(request, NodeStream.completing(result));
             return result;
         }
 
         private void advance() {
             while (!interrupted.isEmpty() || !waiting.isEmpty()) {
-                ArrayDeque<Request> next = interrupted.isEmpty() ? waiting : interrupted;
+                ArrayDeque<Call> next = interrupted.isEmpty() ? waiting : interrupted;
                 if (outage != null) {
                     next.remove().callback.completed(Unpooled.EMPTY_BUFFER, outage);
+                } else if (next.element().abandoned.getAsBoolean()) {
+                    next.remove().callback.completed(Unpooled.EMPTY_BUFFER, ABANDONED);
                 } else if (stream != null && !stream.isClosed() && inFlight < maxInFlight) {
                     inFlight++;
-                    Request request = next.remove();
-                    stream.call(
-                            request.op,
-                            request.body,
-                            (body, refusal) -> answered(request, body, refusal));
+                    Call call = next.remove();
+                    stream.call(call.request, (body, refusal) -> answered(call, body, refusal));
                 } else {
                     return;
                 }
             }
         }
 
-        private void answered(Request request, ByteBuf body, @Nullable Refusal refusal) {
+        private void answered(Call call, ByteBuf body, @Nullable Refusal refusal) {
             inFlight--;
             if (NodeStream.BROKEN.equals(refusal)) {
-                interrupted.add(request);
+                interrupted.add(call);
             } else {
-                request.callback.completed(body, refusal);
+                call.callback.completed(body, refusal);
             }
             advance();
         }

@@ -9,7 +9,8 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,14 +19,23 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/**
- * The fields of the bodies on a {@link NodeStream}. Bodies are heap buffers that need no release.
- */
+/** The fields that several kinds of {@link Body} have. */
 public final class Wire {
     private Wire() {}
 
-    public static ByteBuf body() {
-        return Unpooled.buffer(64);
+    /** Writes the bytes that end a body, without changing their buffer's indexes. */
+    public static ByteBuf putRest(ByteBuf out, ByteBuf bytes) {
+        return out.writeBytes(bytes, bytes.readerIndex(), bytes.readableBytes());
+    }
+
+    /** Reads the items that end a body, which has no count of them. */
+    public static <T extends @Nullable Object> List<T> getRest(
+            ByteBuf in, Function<ByteBuf, T> reader) {
+        List<T> items = new ArrayList<>();
+        while (in.isReadable()) {
+            items.add(reader.apply(in));
+        }
+        return items;
     }
 
     public static ByteBuf putBytes(ByteBuf out, byte[] bytes) {

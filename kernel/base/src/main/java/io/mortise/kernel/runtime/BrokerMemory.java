@@ -45,17 +45,19 @@ public final class BrokerMemory implements MemoryBudget, AutoCloseable {
      */
     public BrokerMemory(
             Heap heap, long transitBytes, Clock clock, Scheduler scheduler, Metrics metrics) {
-        Metrics.Counter refusals =
-                metrics.counter(
-                        "mortise_memory_state_refusals_total",
-                        "Requests for new state that were refused");
-        this.state = new HeapBudget(heap, clock, refusals);
+        this.state = new HeapBudget(heap, clock, refusalCounter(metrics));
         this.transit = new TransitPool(transitBytes, clock);
         this.beforeLogin = new TransitPool(transitBytes / 4, clock);
         this.small = new TransitPool(transitBytes / 2, clock);
         this.pools = List.of(transit, small, beforeLogin);
         registerGauges(metrics);
         this.sampling = scheduler.repeat(this::sample, SAMPLE_NANOS);
+    }
+
+    /** Returns the counter of refused state. */
+    public static Metrics.Counter refusalCounter(Metrics metrics) {
+        return metrics.counter(
+                "mortise_memory_state_refusals_total", "Requests for new state that were refused");
     }
 
     /**

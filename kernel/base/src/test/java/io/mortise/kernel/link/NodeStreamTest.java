@@ -4,6 +4,7 @@
 package io.mortise.kernel.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -24,13 +25,18 @@ import java.util.stream.IntStream;
 class NodeStreamTest {
     private final Random random = new Random(1);
     private boolean leading = true;
+    private int level = Op.FIRST_LEVEL;
+
+    private static Encoded read(ByteBuf body) {
+        return new Encoded(Op.READ, body);
+    }
 
     /** Two connected streams, whose bytes arrive in pieces of random sizes. */
     private final class Pair {
         final EmbeddedChannel near = new EmbeddedChannel();
         final EmbeddedChannel far = new EmbeddedChannel();
-        final NodeStream node = new NodeStream(near, () -> true);
-        final NodeStream active = new NodeStream(far, () -> leading);
+        final NodeStream node = new NodeStream(near, () -> true, () -> level);
+        final NodeStream active = new NodeStream(far, () -> leading, () -> level);
 
         void exchange() {
             carry(near, far);
@@ -52,14 +58,14 @@ class NodeStreamTest {
     @Test
     void bodiesOfAllSizesArriveWhole() {
         var pair = new Pair();
-        pair.active.on(Op.READ, (body, reply) -> reply.send(body));
+        pair.active.on(Op.READ, NodeStreamTest::read, (body, reply) -> reply.send(body));
         List<ByteBuf> bodies = new ArrayList<>();
         for (int size : new int[] {0, 1, 65_500, 0, 65_527, 65_528, 1 << 20, 0}) {
             byte[] bytes = new byte[size];
             random.nextBytes(bytes);
             bodies.add(Unpooled.wrappedBuffer(bytes));
         }
-        var responses = bodies.stream().map(it -> pair.node.call(Op.READ, it)).toList();
+        var responses = bodies.stream().map(it -> pair.node.call(read(it))).toList();
         pair.exchange();
         assertThat(responses).map(CompletableFuture::resultNow).isEqualTo(bodies);
     }
@@ -68,7 +74,8 @@ class NodeStreamTest {
     void aFrameArrivesWholeIfAnotherIsFlushedWhileItIsQueued() {
         var pair = new Pair();
         List<Integer> sizes = new ArrayList<>();
-        pair.active.on(Op.PUBLISH, (body, _) -> sizes.add(body.readableBytes()));
+        pair.active.on(
+                Op.READ, NodeStreamTest::read, (it, _) -> sizes.add(it.bytes().readableBytes()));
         var interrupting =
                 new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, 100, 100) {
                     private boolean interrupted;
@@ -78,14 +85,14 @@ class NodeStreamTest {
                     public int readableBytes() {
                         if (!interrupted) {
                             interrupted = true;
-                            pair.node.send(Op.PUBLISH, Wire.body().writeLong(0));
+                            pair.node.send(read(Unpooled.copyLong(0)));
                             pair.near.runPendingTasks();
                         }
                         return super.readableBytes();
                     }
                 };
 
-        pair.node.send(Op.PUBLISH, interrupting.writerIndex(100));
+        pair.node.send(read(interrupting.writerIndex(100)));
         pair.exchange();
 
         assertThat(sizes).containsExactlyInAnyOrder(8, 100);
@@ -95,15 +102,29 @@ class NodeStreamTest {
     void aDeposedNodeClosesInsteadOfRefusing() {
         var pair = new Pair();
         pair.active.on(
-                Op.PUBLISH,
-                (_, reply) -> {
+                Signal.SYNC,
+                reply -> {
                     leading = false;
                     reply.complete(new Refusal(Reason.NOT_LEADER, "deposed"));
                 });
-        var response = pair.node.call(Op.PUBLISH, Wire.body());
+        var response = pair.node.call(Signal.SYNC);
         pair.exchange();
         assertThat(response).isNotDone();
         assertThat(pair.active.isClosed()).isTrue();
+    }
+
+    @Test
+    void aKindIsSentOnlyFromItsFeatureLevel() {
+        var pair = new Pair();
+        var request = new Encoded(Op.ANSWERED, Unpooled.EMPTY_BUFFER);
+
+        assertThatThrownBy(() -> pair.node.send(request)).hasMessageContaining("feature level 9");
+
+        level = 9;
+        pair.active.on(Op.ANSWERED, _ -> request, (_, reply) -> reply.complete(null));
+        var response = pair.node.call(request);
+        pair.exchange();
+        assertThat(response).isCompleted();
     }
 
     @Test
@@ -112,7 +133,7 @@ class NodeStreamTest {
         pair.far.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
         ByteBuf megabyte = Unpooled.wrappedBuffer(new byte[1 << 20]);
         for (int i = 1; i <= 140; i++) {
-            pair.active.send(Op.OFFSETS, megabyte);
+            pair.active.send(read(megabyte));
             pair.far.runPendingTasks();
             assertThat(pair.active.isCongested()).isEqualTo(i >= 4);
             assertThat(pair.active.isClosed()).isEqualTo(i > 128);
@@ -124,12 +145,11 @@ class NodeStreamTest {
         var uplink = new Uplink(Runnable::run);
         Uplink.Lane lane = uplink.lane(2);
         var responses =
-                IntStream.range(0, 3)
-                        .mapToObj(i -> lane.call(Op.READ, Wire.body().writeInt(i)))
-                        .toList();
+                IntStream.range(0, 3).mapToObj(i -> lane.call(read(Unpooled.copyInt(i)))).toList();
         List<Integer> seen = new ArrayList<>();
         for (var pair : List.of(new Pair(), new Pair())) {
-            pair.active.on(Op.READ, (body, _) -> seen.add(body.readInt()));
+            pair.active.on(
+                    Op.READ, NodeStreamTest::read, (it, _) -> seen.add(it.bytes().readInt()));
             uplink.use(pair.node);
             pair.exchange();
             pair.node.close();

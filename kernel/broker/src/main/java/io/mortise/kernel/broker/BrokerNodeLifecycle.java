@@ -257,7 +257,7 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
     public void connected(NodeStream stream, ActiveNodeLink.Active active) {
         mirrors.follow(stream);
         supervision.attach(stream);
-        sessions.attach(stream);
+        sessions.attach(stream, active.answer().term());
         QuotaReporter.start(stream, quotas);
         RemoteClients.serve(stream, listeners, scheduler::execute);
         relay.identify(active.answer().id());
@@ -274,6 +274,11 @@ final class BrokerNodeLifecycle implements OpenNode, ActiveNodeLink.Client {
         relayTerm = -1;
         relay.relayTo(null);
         protocolClients().forEach(it -> it.control().close(why.message()));
+    }
+
+    @Override
+    public void activeHeap(boolean full) {
+        sessions.activeHeap(full);
     }
 
     @Override

@@ -12,15 +12,17 @@ import io.mortise.kernel.client.RemoteSupervision;
 import io.mortise.kernel.cluster.ActiveNodeLink;
 import io.mortise.kernel.cluster.BrokerHello;
 import io.mortise.kernel.cluster.BrokerHello.Outcome;
-import io.mortise.kernel.cluster.BrokerLeases;
 import io.mortise.kernel.cluster.BrokerLeases.Lease;
 import io.mortise.kernel.cluster.ClusterNode;
+import io.mortise.kernel.cluster.Heartbeats.ActiveHeartbeat;
+import io.mortise.kernel.cluster.Heartbeats.NodeHeartbeat;
 import io.mortise.kernel.cluster.NodeJson;
 import io.mortise.kernel.cluster.peer.PeerLink.StreamAnswer;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.publish.TopicRoutes;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.listener.Client;
 import io.mortise.kernel.listener.DedicatedLoop;
 import io.mortise.kernel.metadata.MetadataFeed;
@@ -34,7 +36,6 @@ import io.mortise.kernel.session.Borrower;
 import io.mortise.kernel.session.SessionLending;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 
 import org.jspecify.annotations.Nullable;
@@ -227,10 +228,14 @@ final class BrokerNodeService implements AutoCloseable {
         /** The node may have given this connection up, so it counts only from its first request. */
         private void take(Channel channel) {
             loop.track(channel);
-            var next = new NodeStream(channel, () -> !ending && isLeading());
+            var next =
+                    new NodeStream(
+                            channel,
+                            () -> !ending && isLeading(),
+                            () -> node.environment().metadata().featureLevel().number());
             next.on(
-                    Op.START,
-                    (_, reply) -> {
+                    Signal.START,
+                    reply -> {
                         serve(next);
                         reply.complete(null);
                     });
@@ -249,15 +254,14 @@ final class BrokerNodeService implements AutoCloseable {
                     });
             next.on(
                     Op.HEARTBEAT,
-                    (body, _) -> {
-                        if (body.isReadable()) {
-                            cluster.brokers()
-                                    .report(
-                                            lease.id(),
-                                            NodeJson.decode(body, BrokerLeases.Report.class));
+                    NodeHeartbeat::read,
+                    (heartbeat, _) -> {
+                        if (heartbeat.report() != null) {
+                            cluster.brokers().report(lease.id(), heartbeat.report());
                         }
                     });
-            next.on(Op.LEAVE, (_, _) -> end(Level.INFO, "it has stopped"));
+            next.on(Signal.LEAVE, _ -> end(Level.INFO, "it has stopped"));
+            heartbeat(next);
             var mirrors =
                     new MirrorSource(
                             services,
@@ -276,20 +280,32 @@ final class BrokerNodeService implements AutoCloseable {
             }
         }
 
+        private void heartbeat(NodeStream on) {
+            on.send(new ActiveHeartbeat(services.memory().isFull()));
+        }
+
+        /**
+         * Heartbeats do not renew the lease of a node that has stopped naming its sessions. One of
+         * its event loops hangs, and after a failover all nodes wait for that list.
+         */
         private void tick() {
             NodeStream open = stream;
             if (open != null) {
-                open.send(Op.HEARTBEAT, Unpooled.EMPTY_BUFFER);
+                heartbeat(open);
             }
-            if (open != null && open.takeHeard()) {
+            boolean heard = open != null && open.takeHeard();
+            if (heard && sessions.takeListingProgress()) {
                 ticksLeft = timeoutTicks();
             } else if (supervisor != null && --ticksLeft <= 0 && removal.isDone() && isLeading()) {
-                end(
-                        Level.WARN,
-                        open == null
-                                ? "it is not connected"
-                                : "it has been silent for " + timeoutSeconds + " s");
+                end(Level.WARN, open == null ? "it is not connected" : silence());
             }
+        }
+
+        private String silence() {
+            return (sessions.isListing()
+                            ? "it has not named all its sessions within %d s"
+                            : "it has been silent for %d s")
+                    .formatted(timeoutSeconds);
         }
 
         /**

@@ -5,6 +5,8 @@ package io.mortise.kernel.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mortise.kernel.cluster.Heartbeats.ActiveHeartbeat;
+import io.mortise.kernel.cluster.Heartbeats.NodeHeartbeat;
 import io.mortise.kernel.cluster.member.Roster;
 import io.mortise.kernel.cluster.peer.ClusterKey;
 import io.mortise.kernel.cluster.peer.FrameKind;
@@ -15,6 +17,7 @@ import io.mortise.kernel.config.ClusterConfig;
 import io.mortise.kernel.config.MetadataConfig.Peer;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.listener.RelayTarget;
 import io.mortise.kernel.metadata.FollowedMetadataLog;
@@ -65,6 +68,9 @@ public final class ActiveNodeLink implements AutoCloseable {
 
         /** Called when the lease is given up. All clients must be disconnected. */
         void cutOff(Refusal why);
+
+        /** Called with each heartbeat, which tells whether the active node refuses new state. */
+        void activeHeap(boolean full);
 
         BrokerLeases.Report report();
     }
@@ -210,9 +216,7 @@ public final class ActiveNodeLink implements AutoCloseable {
 
     private void heartbeat(NodeStream on) {
         BrokerLeases.Report report = requireNonNull(client).report();
-        on.send(
-                Op.HEARTBEAT,
-                report.equals(reported) ? Unpooled.EMPTY_BUFFER : NodeJson.body(report));
+        on.send(new NodeHeartbeat(report.equals(reported) ? null : report));
         reported = report;
     }
 
@@ -281,7 +285,10 @@ public final class ActiveNodeLink implements AutoCloseable {
                                 ? null
                                 : connection.detach();
                 if (channel != null) {
-                    use(new NodeStream(channel, () -> true), next);
+                    use(
+                            new NodeStream(
+                                    channel, () -> true, () -> metadata.featureLevel().number()),
+                            next);
                 }
             }
         }
@@ -302,11 +309,13 @@ public final class ActiveNodeLink implements AutoCloseable {
         failures.clear();
         logged.clear();
         next.onClose(() -> stream = null);
-        next.on(Op.HEARTBEAT, (_, _) -> {});
+        next.on(
+                Op.HEARTBEAT,
+                ActiveHeartbeat::read,
+                (it, _) -> requireNonNull(client).activeHeap(it.heapIsFull()));
         log.follow(next);
         next.call(
-                Op.START,
-                Unpooled.EMPTY_BUFFER,
+                Signal.START,
                 (_, refusal) -> {
                     if (refusal == null) {
                         current = true;
@@ -346,7 +355,7 @@ public final class ActiveNodeLink implements AutoCloseable {
                             closed = true;
                             return stream == null
                                     ? CompletableFuture.completedFuture(Unpooled.EMPTY_BUFFER)
-                                    : stream.call(Op.LEAVE, Unpooled.EMPTY_BUFFER);
+                                    : stream.call(Signal.LEAVE);
                         },
                         link.eventLoop())
                 .thenCompose(

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,10 +33,6 @@ public final class NodeJson {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    public static ByteBuf body(Object value) {
-        return Unpooled.wrappedBuffer(encode(value));
     }
 
     public static <T> T decode(ByteBuf body, Class<T> type) {

@@ -16,21 +16,32 @@ import io.netty.buffer.Unpooled;
  * @param unaborted true if none of the records is aborted or can be
  */
 record Chunk(long from, long next, boolean unaborted, ByteBuf bytes) {
-    /** Writes batches that were read from {@code offset} and are in memory. */
-    static void write(ByteBuf out, Partition log, long offset, FetchedBatches batches) {
+    /**
+     * Wraps batches that were read from {@code offset} and are in memory. The result is valid until
+     * they are closed.
+     */
+    static Chunk of(Partition log, long offset, FetchedBatches batches) {
         long from = Math.min(offset, batches.baseOffset());
         // A log forgets the aborted transactions below its start.
         boolean unaborted =
                 log.lastStableOffset() >= batches.nextOffset()
                         && log.abortedTransactions(from, batches.nextOffset()).isEmpty()
                         && from >= log.logStartOffset();
-        out.writeLong(from)
-                .writeLong(batches.nextOffset())
-                .writeBoolean(unaborted)
-                .writeInt(batches.sizeInBytes());
-        for (FetchedBatches.Part part : batches.parts()) {
-            out.writeBytes(((FetchedBatches.Memory) part).bytes().duplicate());
-        }
+        ByteBuf[] parts =
+                batches.parts().stream()
+                        .map(it -> ((FetchedBatches.Memory) it).bytes().slice())
+                        .toArray(ByteBuf[]::new);
+        return new Chunk(
+                from, batches.nextOffset(), unaborted, Unpooled.wrappedUnmodifiableBuffer(parts));
+    }
+
+    int encodedBytes() {
+        return 2 * Long.BYTES + 1 + Integer.BYTES + bytes.readableBytes();
+    }
+
+    void write(ByteBuf out) {
+        out.writeLong(from).writeLong(next).writeBoolean(unaborted).writeInt(bytes.readableBytes());
+        Wire.putRest(out, bytes);
     }
 
     static Chunk read(ByteBuf in) {

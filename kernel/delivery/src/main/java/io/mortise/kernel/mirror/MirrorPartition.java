@@ -6,9 +6,15 @@ package io.mortise.kernel.mirror;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.append.PartitionOrder;
-import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Uplink;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.mirror.MirrorFrames.Batches;
+import io.mortise.kernel.mirror.MirrorFrames.FetchPostings;
+import io.mortise.kernel.mirror.MirrorFrames.FindOffset;
+import io.mortise.kernel.mirror.MirrorFrames.FoundOffset;
+import io.mortise.kernel.mirror.MirrorFrames.PostingsBlock;
+import io.mortise.kernel.mirror.MirrorFrames.Read;
+import io.mortise.kernel.mirror.MirrorFrames.ReadResult;
+import io.mortise.kernel.mirror.MirrorFrames.Unreadable;
 import io.mortise.kernel.partition.callback.AdvanceListeners;
 import io.mortise.kernel.partition.callback.ForeignExecutors;
 import io.mortise.kernel.postings.Postings;
@@ -51,8 +57,6 @@ final class MirrorPartition implements Partition, Postings.Remote {
     private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record State(LogBounds bounds, List<EpochEnd> earlierEpochs) {}
-
-    private record Read(long offset, int maxBytes, boolean stable) {}
 
     private final Mirrors mirrors;
     private final PartitionOrder stamps;
@@ -206,6 +210,7 @@ final class MirrorPartition implements Partition, Postings.Remote {
         }
         var read =
                 new Read(
+                        stamps.key(),
                         offset,
                         Math.min(maxBytes, MAX_READ_BYTES),
                         visibility == Visibility.STABLE);
@@ -216,60 +221,49 @@ final class MirrorPartition implements Partition, Postings.Remote {
                 return;
             }
         }
-        laneAt(offset)
-                .call(
-                        Op.READ,
-                        request()
-                                .writeLong(offset)
-                                .writeInt(read.maxBytes)
-                                .writeBoolean(read.stable),
-                        (body, refusal) -> answered(read, body, refusal));
+        laneAt(offset).call(read, (body, refusal) -> answered(read, body, refusal));
     }
 
     private Uplink.Lane laneAt(long offset) {
         return offset < localStartOffset() ? mirrors.slowReads : mirrors.reads;
     }
 
-    private ByteBuf request() {
-        return stamps.key().write(Wire.body());
-    }
-
     private void answered(Read read, ByteBuf body, @Nullable Refusal unanswered) {
-        Chunk chunk = unanswered == null && body.readBoolean() ? Chunk.read(body) : null;
-        if (chunk != null) {
-            mirrors.add(this, chunk);
-        }
-        List<ReadCallback> waiting;
-        synchronized (reads) {
-            waiting = requireNonNull(reads.remove(read));
-        }
-        if (chunk == null) {
-            Refusal refusal = unanswered == null ? refusal(read.offset, body) : unanswered;
-            waiting.forEach(it -> it.completed(null, refusal));
-        } else {
-            List<AbortedTransaction> aborted =
-                    Wire.getList(body, in -> new AbortedTransaction(in.readLong(), in.readLong()));
-            waiting.forEach(
-                    it ->
-                            it.completed(
-                                    MirroredBatches.of(
-                                            read.offset,
-                                            chunk.next(),
-                                            List.of(chunk.bytes().slice()),
-                                            aborted),
-                                    null));
+        ReadResult result =
+                unanswered == null ? ReadResult.read(body) : new Unreadable(unanswered, -1);
+        switch (result) {
+            case Batches(Chunk chunk, List<AbortedTransaction> aborted) -> {
+                mirrors.add(this, chunk);
+                for (ReadCallback callback : takeWaiting(read)) {
+                    callback.completed(
+                            MirroredBatches.of(
+                                    read.offset(),
+                                    chunk.next(),
+                                    List.of(chunk.bytes().slice()),
+                                    aborted),
+                            null);
+                }
+            }
+            case Unreadable(Refusal refusal, long next) -> {
+                if (refusal.reason() == Reason.CORRUPT) {
+                    noteDamage(read.offset(), next);
+                }
+                takeWaiting(read).forEach(it -> it.completed(null, refusal));
+            }
         }
     }
 
-    private Refusal refusal(long offset, ByteBuf body) {
-        Refusal refusal = Wire.getRefusal(body);
+    private List<ReadCallback> takeWaiting(Read read) {
+        synchronized (reads) {
+            return requireNonNull(reads.remove(read));
+        }
+    }
+
+    private void noteDamage(long offset, long next) {
         if (readableAfter.size() == MAX_DAMAGED_OFFSETS) {
             readableAfter.clear(); // A reader that finds no entry repeats its read.
         }
-        if (refusal.reason() == Reason.CORRUPT) {
-            readableAfter.put(offset, body.readLong());
-        }
-        return refusal;
+        readableAfter.put(offset, next);
     }
 
     @Override
@@ -281,41 +275,39 @@ final class MirrorPartition implements Partition, Postings.Remote {
     public void fetchBlock(long offset, Consumer<ByteBuffer> block) {
         laneAt(offset)
                 .call(
-                        Op.POSTINGS,
-                        request().writeLong(offset),
-                        (body, _) -> block.accept(body.nioBuffer()));
+                        new FetchPostings(stamps.key(), offset),
+                        (body, _) -> block.accept(PostingsBlock.read(body).block().nioBuffer()));
     }
 
     @Override
     public void offsetForTimestamp(
             long timestampMillis, Executor executor, TimestampCallback callback) {
-        findOffset(request().writeLong(timestampMillis), executor, callback);
+        findOffset(new FindOffset(stamps.key(), timestampMillis), executor, callback);
     }
 
     @Override
     public void offsetOfMaxTimestamp(Executor executor, TimestampCallback callback) {
-        findOffset(request(), executor, callback);
+        findOffset(new FindOffset(stamps.key(), null), executor, callback);
     }
 
-    private void findOffset(ByteBuf request, Executor executor, TimestampCallback callback) {
+    private void findOffset(FindOffset request, Executor executor, TimestampCallback callback) {
         laneAt(logStartOffset())
                 .call(
-                        Op.FIND_OFFSET,
                         request,
-                        (body, refusal) ->
-                                ForeignExecutors.on(
-                                        executor,
-                                        () -> {
-                                            if (refusal == null) {
-                                                callback.completed(
-                                                        body.readLong(),
-                                                        body.readLong(),
-                                                        body.readInt(),
-                                                        null);
-                                            } else {
-                                                callback.completed(-1, -1, -1, refusal);
-                                            }
-                                        }));
+                        (body, refusal) -> {
+                            FoundOffset found =
+                                    refusal == null
+                                            ? FoundOffset.read(body)
+                                            : new FoundOffset(-1, -1, -1);
+                            ForeignExecutors.on(
+                                    executor,
+                                    () ->
+                                            callback.completed(
+                                                    found.offset(),
+                                                    found.timestampMillis(),
+                                                    found.leaderEpoch(),
+                                                    refusal));
+                        });
     }
 
     @Override

@@ -9,10 +9,19 @@ import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.read.LogReader;
+import io.mortise.kernel.link.Body;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
 import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.mirror.MirrorFrames.Batches;
+import io.mortise.kernel.mirror.MirrorFrames.FetchPostings;
+import io.mortise.kernel.mirror.MirrorFrames.FindOffset;
+import io.mortise.kernel.mirror.MirrorFrames.FoundOffset;
+import io.mortise.kernel.mirror.MirrorFrames.PartitionRequest;
+import io.mortise.kernel.mirror.MirrorFrames.PostingsBlock;
+import io.mortise.kernel.mirror.MirrorFrames.Read;
+import io.mortise.kernel.mirror.MirrorFrames.ReadResult;
+import io.mortise.kernel.mirror.MirrorFrames.Unreadable;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.FetchedBatches;
@@ -20,7 +29,6 @@ import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.AbortedTransaction;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 import java.util.List;
@@ -30,8 +38,8 @@ import java.util.List;
  * stream's event loop.
  */
 final class MirrorReads {
-    private interface LogHandler {
-        void handle(Partition log, ByteBuf body, Reply reply);
+    private interface LogHandler<T> {
+        void handle(Partition log, T request, Reply reply);
     }
 
     private final DeliveryServices services;
@@ -47,30 +55,14 @@ final class MirrorReads {
     }
 
     void serve(NodeStream stream) {
-        stream.on(Op.READ, withLog(this::read));
-        stream.on(Op.FIND_OFFSET, withLog(this::findOffset));
-        stream.on(
-                Op.POSTINGS,
-                withLog(
-                        (log, body, reply) ->
-                                services.postings()
-                                        .export(
-                                                log,
-                                                body.readLong(),
-                                                block ->
-                                                        turn.execute(
-                                                                () ->
-                                                                        respond(
-                                                                                log,
-                                                                                reply,
-                                                                                Unpooled
-                                                                                        .wrappedBuffer(
-                                                                                                block))))));
+        stream.on(Op.READ, Read::read, withLog(this::read));
+        stream.on(Op.FIND_OFFSET, FindOffset::read, withLog(this::findOffset));
+        stream.on(Op.POSTINGS, FetchPostings::read, withLog(this::fetchPostings));
     }
 
-    private NodeStream.Handler withLog(LogHandler handler) {
-        return (body, reply) -> {
-            PartitionKey key = PartitionKey.read(body);
+    private <T extends PartitionRequest> NodeStream.Handler<T> withLog(LogHandler<T> handler) {
+        return (request, reply) -> {
+            PartitionKey key = request.partition();
             Topic topic = services.topics().find(key.topic());
             Partition log =
                     topic == null || key.index() >= topic.partitionCount()
@@ -81,20 +73,35 @@ final class MirrorReads {
                         new Refusal(
                                 Reason.NOT_READY, "the partition is not open on the active node"));
             } else {
-                handler.handle(log, body, reply);
+                handler.handle(log, request, reply);
             }
         };
     }
 
-    private void respond(Partition log, Reply reply, ByteBuf response) {
+    private void respond(Partition log, Reply reply, Body response) {
         source.flush(log);
         reply.send(response);
     }
 
-    private void read(Partition log, ByteBuf body, Reply reply) {
-        long offset = body.readLong();
-        int maxBytes = body.readInt();
-        Visibility sees = body.readBoolean() ? Visibility.STABLE : Visibility.COMMITTED;
+    private void fetchPostings(Partition log, FetchPostings request, Reply reply) {
+        services.postings()
+                .export(
+                        log,
+                        request.offset(),
+                        block ->
+                                turn.execute(
+                                        () ->
+                                                respond(
+                                                        log,
+                                                        reply,
+                                                        new PostingsBlock(
+                                                                Unpooled.wrappedBuffer(block)))));
+    }
+
+    private void read(Partition log, Read request, Reply reply) {
+        long offset = request.offset();
+        int maxBytes = request.maxBytes();
+        Visibility sees = request.stable() ? Visibility.STABLE : Visibility.COMMITTED;
         Partition.ReadCallback respond =
                 (batches, refusal) -> {
                     try (batches) {
@@ -115,7 +122,7 @@ final class MirrorReads {
         }
     }
 
-    private static ByteBuf found(Partition log, long offset, FetchedBatches batches) {
+    private static ReadResult found(Partition log, long offset, FetchedBatches batches) {
         List<AbortedTransaction> aborted = log.abortedTransactions(offset, batches.nextOffset());
         if (offset < log.logStartOffset()) {
             return refused(
@@ -125,33 +132,25 @@ final class MirrorReads {
                             Reason.OFFSET_OUT_OF_RANGE,
                             "the records were deleted during the read"));
         }
-        ByteBuf out = Unpooled.buffer(batches.sizeInBytes() + 64).writeBoolean(true);
-        Chunk.write(out, log, offset, batches);
-        return Wire.putList(
-                out,
-                aborted,
-                (_, it) -> out.writeLong(it.producerId()).writeLong(it.firstOffset()));
+        return new Batches(Chunk.of(log, offset, batches), aborted);
     }
 
-    private static ByteBuf refused(Partition log, long offset, Refusal refusal) {
-        return Wire.putRefusal(Wire.body().writeBoolean(false), refusal)
-                .writeLong(log.readableAfter(offset));
+    private static ReadResult refused(Partition log, long offset, Refusal refusal) {
+        return new Unreadable(refusal, log.readableAfter(offset));
     }
 
-    private void findOffset(Partition log, ByteBuf body, Reply reply) {
+    private void findOffset(Partition log, FindOffset request, Reply reply) {
         Partition.TimestampCallback respond =
                 (offset, millis, epoch, refusal) -> {
                     if (refusal == null) {
-                        respond(
-                                log,
-                                reply,
-                                Wire.body().writeLong(offset).writeLong(millis).writeInt(epoch));
+                        respond(log, reply, new FoundOffset(offset, millis, epoch));
                     } else {
                         reply.complete(refusal);
                     }
                 };
-        if (body.isReadable()) {
-            log.offsetForTimestamp(body.readLong(), turn::execute, respond);
+        Long timestampMillis = request.timestampMillis();
+        if (timestampMillis != null) {
+            log.offsetForTimestamp(timestampMillis, turn::execute, respond);
         } else {
             log.offsetOfMaxTimestamp(turn::execute, respond);
         }

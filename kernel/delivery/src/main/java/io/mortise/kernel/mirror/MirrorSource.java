@@ -10,7 +10,10 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.read.LogReader;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.link.Signal;
+import io.mortise.kernel.mirror.MirrorFrames.Advance;
+import io.mortise.kernel.mirror.MirrorFrames.Offsets;
+import io.mortise.kernel.mirror.MirrorFrames.Unwatch;
 import io.mortise.spi.Registration;
 import io.mortise.spi.broker.FetchedBatches;
 import io.mortise.spi.broker.Partition;
@@ -18,12 +21,12 @@ import io.mortise.spi.broker.Partition.EpochEnd;
 import io.mortise.spi.broker.Partition.Visibility;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,7 +48,26 @@ public final class MirrorSource {
     /** Older epochs are reported as unknown. */
     private static final int MAX_EPOCHS = 256;
 
-    private record Barrier(long stamp, Runnable task) {}
+    /** A task that waits for the batches up to a stamp in some partitions. */
+    private final class Barrier {
+        final long stamp = services.order().issued();
+        final Collection<PartitionKey> partitions;
+        private final Runnable task;
+
+        /** The partitions that it waits for, and 1 until the next flush. */
+        int missing = 1;
+
+        Barrier(Collection<PartitionKey> partitions, Runnable task) {
+            this.partitions = partitions;
+            this.task = task;
+        }
+
+        void countDown() {
+            if (--missing == 0) {
+                turn.execute(task);
+            }
+        }
+    }
 
     private final DeliveryServices services;
     private final NodeStream stream;
@@ -60,7 +82,8 @@ public final class MirrorSource {
     /** The partitions that have changed or have uncommitted batches. */
     private final Set<Tracked> active = new LinkedHashSet<>();
 
-    private final Queue<Barrier> barriers = new ArrayDeque<>();
+    /** The barriers since the last flush. */
+    private final Queue<Barrier> newBarriers = new ArrayDeque<>();
 
     /**
      * Serves a stream until it closes.
@@ -95,12 +118,12 @@ public final class MirrorSource {
                     tracked.values().forEach(Tracked::close);
                 });
         stream.on(
-                Op.SYNC,
-                (_, reply) -> {
+                Signal.SYNC,
+                reply -> {
                     flush();
                     reply.complete(null);
                 });
-        stream.on(Op.UNWATCH, (body, _) -> watch(PartitionKey.read(body), false));
+        stream.on(Op.UNWATCH, Unwatch::read, (it, _) -> watch(it.partition(), false));
         new MirrorReads(services, this, turn).serve(stream);
     }
 
@@ -121,10 +144,11 @@ public final class MirrorSource {
     }
 
     /**
-     * Runs a task once the node has been sent the outcome of all messages that have a stamp now.
+     * Runs a task once the node has been sent all that is committed now, and the outcome of the
+     * messages that have a stamp now in some partitions. Other partitions cannot delay it.
      */
-    public void afterCommit(Runnable task) {
-        barriers.add(new Barrier(services.order().issued(), task));
+    public void afterCommit(Collection<PartitionKey> partitions, Runnable task) {
+        newBarriers.add(new Barrier(partitions, task));
         schedule();
     }
 
@@ -136,18 +160,32 @@ public final class MirrorSource {
         trackChangedTopics(); // Most of the work is done before the pause.
         long issued = services.order().pause(this::sample);
         sendMetadata.run();
-        ByteBuf frame = Wire.body().writeLong(issued);
-        long firstPending = PartitionOrder.NOTHING_PENDING;
-        for (Tracked partition : active) {
-            partition.writeIfChanged(frame);
-            firstPending = Math.min(firstPending, partition.sampled.firstPending());
-        }
+        sendOffsets(issued);
+        active.forEach(Tracked::releaseBarriers);
         active.removeIf(Tracked::isSettled);
-        if (frame.readableBytes() > Long.BYTES) {
-            stream.send(Op.OFFSETS, frame);
+        for (Barrier barrier = newBarriers.poll(); barrier != null; barrier = newBarriers.poll()) {
+            for (PartitionKey key : barrier.partitions) {
+                Tracked partition = tracked.get(key);
+                if (partition != null && partition.sampled.firstPending() <= barrier.stamp) {
+                    barrier.missing++;
+                    partition.barriers.add(barrier);
+                }
+            }
+            barrier.countDown();
         }
-        while (!barriers.isEmpty() && barriers.element().stamp < firstPending) {
-            turn.execute(barriers.remove().task);
+    }
+
+    private void sendOffsets(long issued) {
+        try (var push = new Push()) {
+            List<Advance> advances = new ArrayList<>();
+            for (Tracked partition : active) {
+                if (!partition.sampled.equals(partition.sent)) {
+                    advances.add(partition.advance(push));
+                }
+            }
+            if (!advances.isEmpty()) {
+                stream.send(new Offsets(issued, advances));
+            }
         }
     }
 
@@ -199,6 +237,7 @@ public final class MirrorSource {
         if (known != null && !known.log.equals(log)) {
             tracked.remove(key);
             known.close();
+            known.barriers.forEach(Barrier::countDown);
         }
         // No client reads the kernel's state logs.
         if (log != null
@@ -207,15 +246,27 @@ public final class MirrorSource {
         }
     }
 
+    /** The batches that one frame pushes. They stay open until it is encoded. */
+    private static final class Push implements AutoCloseable {
+        final List<FetchedBatches> opened = new ArrayList<>();
+        long bytes;
+
+        @Override
+        public void close() {
+            opened.forEach(FetchedBatches::close);
+        }
+    }
+
     private final class Tracked implements PartitionOrder.Reader {
         final Partition log;
         final PartitionOrder stamps;
         final AtomicBoolean queued = new AtomicBoolean();
+        final Queue<Barrier> barriers = new ArrayDeque<>(0);
         private final List<Registration> listeners;
         LogBounds sampled;
         boolean watched;
         boolean closed;
-        private @Nullable LogBounds sent;
+        @Nullable LogBounds sent;
         private long pushedEnd;
 
         Tracked(Partition log) {
@@ -242,49 +293,49 @@ public final class MirrorSource {
             schedule();
         }
 
+        void releaseBarriers() {
+            while (!barriers.isEmpty() && barriers.element().stamp < sampled.firstPending()) {
+                barriers.remove().countDown();
+            }
+        }
+
         boolean isSettled() {
             return sampled.firstPending() == PartitionOrder.NOTHING_PENDING
                     && sampled.end() >= log.logEndOffset();
         }
 
-        void writeIfChanged(ByteBuf frame) {
+        /** Returns the change since the last call. */
+        Advance advance(Push push) {
             LogBounds before = sent;
-            if (sampled.equals(before)) {
-                return;
-            }
             sent = sampled;
-            sampled.write(stamps.key().write(frame));
-            boolean continues = before != null && before.epoch() == sampled.epoch();
-            frame.writeBoolean(continues);
-            if (before != null && continues) {
-                push(frame, before.end());
-            } else {
-                pushedEnd = 0;
-                Wire.putList(
-                        frame,
-                        earlierEpochs(),
-                        (out, it) -> out.writeInt(it.leaderEpoch()).writeLong(it.endOffset()));
+            if (before != null && before.epoch() == sampled.epoch()) {
+                return new Advance(stamps.key(), sampled, null, newChunks(push, before.end()));
             }
+            pushedEnd = 0;
+            return new Advance(stamps.key(), sampled, earlierEpochs(), List.of());
         }
 
-        private void push(ByteBuf frame, long from) {
+        private List<Chunk> newChunks(Push push, long from) {
+            List<Chunk> chunks = new ArrayList<>();
             pushedEnd = Math.max(pushedEnd, from);
             while (watched
                     && pushedEnd < sampled.end()
-                    && frame.readableBytes() < MAX_PUSH_BYTES
+                    && push.bytes < MAX_PUSH_BYTES
                     && !stream.isCongested()) {
-                try (FetchedBatches batches =
-                        log.readCached(pushedEnd, MAX_PUSH_BYTES, Visibility.COMMITTED)) {
-                    if (batches == null
-                            || batches.sizeInBytes() == 0
-                            || !LogReader.inMemory(batches)) {
-                        break;
-                    }
-                    Chunk.write(frame.writeBoolean(true), log, pushedEnd, batches);
-                    pushedEnd = batches.nextOffset();
+                FetchedBatches batches =
+                        log.readCached(pushedEnd, MAX_PUSH_BYTES, Visibility.COMMITTED);
+                if (batches == null) {
+                    break;
                 }
+                push.opened.add(batches);
+                if (batches.sizeInBytes() == 0 || !LogReader.inMemory(batches)) {
+                    break;
+                }
+                chunks.add(Chunk.of(log, pushedEnd, batches));
+                push.bytes += batches.sizeInBytes();
+                pushedEnd = batches.nextOffset();
             }
-            frame.writeBoolean(false);
+            return chunks;
         }
 
         /** Returns the ended epochs, newest first. */

@@ -10,13 +10,14 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Uplink;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.mirror.MirrorFrames.Advance;
+import io.mortise.kernel.mirror.MirrorFrames.Offsets;
+import io.mortise.kernel.mirror.MirrorFrames.Unwatch;
 import io.mortise.kernel.record.OrderStamp;
 import io.mortise.spi.broker.Partition;
 import io.mortise.spi.broker.Partition.EpochEnd;
 import io.mortise.spi.broker.Topic;
 import io.mortise.spi.plugin.Metrics;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,36 +78,24 @@ public final class Mirrors {
 
     /** Applies the offsets that arrive on a stream. */
     public void follow(NodeStream stream) {
-        stream.on(Op.OFFSETS, (body, _) -> apply(stream, body));
+        stream.on(Op.OFFSETS, Offsets::read, (offsets, _) -> apply(stream, offsets));
     }
 
     /**
      * Takes the steps of a local append in the same order, so that feeds which run meanwhile merge
      * correctly: the batches are pending, their stamps are issued, and then they are visible.
      */
-    private void apply(NodeStream stream, ByteBuf frame) {
-        long issued = frame.readLong();
+    private void apply(NodeStream stream, Offsets offsets) {
         List<Runnable> showing = new ArrayList<>();
-        while (frame.isReadable()) {
-            PartitionKey key = PartitionKey.read(frame);
-            LogBounds bounds = LogBounds.read(frame);
-            List<EpochEnd> epochs =
-                    frame.readBoolean()
-                            ? null
-                            : Wire.getList(frame, in -> new EpochEnd(in.readInt(), in.readLong()));
-            MirrorPartition mirror = find(key, bounds, epochs);
-            while (epochs == null && frame.readBoolean()) {
-                Chunk chunk = Chunk.read(frame);
-                if (mirror != null) {
-                    pushed(stream, mirror, chunk);
-                }
-            }
+        for (Advance it : offsets.advances()) {
+            MirrorPartition mirror = find(it.partition(), it.bounds(), it.earlierEpochs());
             if (mirror != null) {
-                expect(mirror, bounds, epochs != null);
-                showing.add(() -> mirror.show(bounds, epochs));
+                it.pushed().forEach(chunk -> pushed(stream, mirror, chunk));
+                expect(mirror, it.bounds(), it.earlierEpochs() != null);
+                showing.add(() -> mirror.show(it.bounds(), it.earlierEpochs()));
             }
         }
-        services.order().follow(issued);
+        services.order().follow(offsets.issued());
         showing.forEach(Runnable::run);
     }
 
@@ -143,7 +132,7 @@ public final class Mirrors {
     private void pushed(NodeStream stream, MirrorPartition mirror, Chunk chunk) {
         add(mirror, chunk);
         if (mirror.isUnread(services.clock().nanoTime())) {
-            stream.send(Op.UNWATCH, PartitionKey.of(mirror).write(Wire.body()));
+            stream.send(new Unwatch(PartitionKey.of(mirror)));
         }
     }
 

@@ -155,8 +155,12 @@ public final class StateLog<V> {
 
     /** Returns the shard of a key. */
     public Shard<V> shard(String key) {
+        return shards.get(shardIndex(key));
+    }
+
+    public static int shardIndex(String key) {
         byte[] bytes = key.getBytes(UTF_8);
-        return shards.get(Murmur2.partition(bytes, 0, bytes.length, StateRecords.SHARDS));
+        return Murmur2.partition(bytes, 0, bytes.length, StateRecords.SHARDS);
     }
 
     /** Returns the writer that appends events on the event loop of {@code turn}. */

@@ -3,6 +3,8 @@
 
 package io.mortise.kernel.delivery;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.spi.Durability;
 import io.mortise.spi.Reason;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +60,9 @@ public final class MemoryTopics implements Topics, SessionStorage {
         private final boolean internal;
         private final List<MemoryPartition> partitions = new ArrayList<>();
         private boolean led = true;
+
+        /** The partitions on a broker node; null on a node that has the logs. */
+        private @Nullable Map<Integer, Partition> mirrors;
 
         /** How long another node takes to answer an append; 0: it is led here. */
         public long answerNanos;
@@ -101,6 +107,9 @@ public final class MemoryTopics implements Topics, SessionStorage {
 
         @Override
         public @Nullable Partition partition(int index) {
+            if (mirrors != null) {
+                return mirrors.get(index);
+            }
             MemoryPartition partition = partitions.get(index);
             return led && partition.led() && ledHere(index) ? partition : null;
         }
@@ -268,6 +277,23 @@ public final class MemoryTopics implements Topics, SessionStorage {
         topics.put(name, topic);
         announce(topic);
         return topic;
+    }
+
+    /** Adds the first topics of another node, with the same ids and without open partitions. */
+    public void follow(MemoryTopics leader, int count) {
+        for (MemoryTopic it : List.copyOf(leader.every()).subList(topics.size(), count)) {
+            var topic = new MemoryTopic(it.name, it.partitionCount(), it.internal);
+            topic.mirrors = new HashMap<>();
+            topics.put(it.name, topic);
+            announce(topic);
+        }
+    }
+
+    /** Opens a partition of a topic that {@link #follow} has added. */
+    public void opened(Partition mirror) {
+        MemoryTopic topic = (MemoryTopic) mirror.topic();
+        requireNonNull(topic.mirrors).put(mirror.index(), mirror);
+        announce(topic);
     }
 
     private void announce(MemoryTopic topic) {

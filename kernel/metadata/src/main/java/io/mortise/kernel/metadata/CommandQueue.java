@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.mortise.kernel.metadata;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.metadata.Metadata.Decision;
 import io.mortise.spi.Reason;
@@ -17,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -30,7 +34,52 @@ final class CommandQueue {
     private static final int MAX_COMMANDS = 500;
     private static final int MAX_RECORDS = 1_000;
 
-    private record Command<T>(Decision<T> decision, CompletableFuture<T> outcome) {}
+    /** How long a {@link Turn} may hold the other commands back. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How often a command is decided on an image that turns out to be outdated. */
+    private static final int MAX_ATTEMPTS = 100;
+
+    /** A command, or with a null decision the request for a turn. */
+    private record Command<T>(
+            @Nullable Decision<T> decision, CompletableFuture<T> outcome, int attempt) {
+        Command(@Nullable Decision<T> decision) {
+            this(decision, new CompletableFuture<>(), 1);
+        }
+
+        Command<T> again() {
+            return new Command<>(decision, outcome, attempt + 1);
+        }
+    }
+
+    /**
+     * A time in which the image does not change, so that a broker node can decide on it. It ends
+     * with one command, when it is closed, or after {@link #TURN_NANOS}. Thread-safe.
+     */
+    final class Turn implements AutoCloseable {
+        private final AtomicBoolean ended = new AtomicBoolean();
+
+        boolean hasEnded() {
+            return ended.get();
+        }
+
+        /** Submits a command, which comes first unless the turn has ended. */
+        <T> CompletionStage<T> submit(Decision<T> decision) {
+            if (!ended.compareAndSet(false, true)) {
+                return CommandQueue.this.submit(decision);
+            }
+            var command = new Command<>(decision);
+            next(List.of(command));
+            return command.outcome;
+        }
+
+        @Override
+        public void close() {
+            if (ended.compareAndSet(false, true)) {
+                next(List.of());
+            }
+        }
+    }
 
     private record Decided<T>(Command<T> command, T result) {
         void complete() {
@@ -69,7 +118,15 @@ final class CommandQueue {
 
     /** See {@link Metadata#change}. */
     <T> CompletionStage<T> submit(Decision<T> decision) {
-        Command<T> command = new Command<>(decision, new CompletableFuture<>());
+        return enqueue(new Command<>(decision));
+    }
+
+    /** Completes with a turn once the earlier commands are applied. */
+    CompletionStage<Turn> takeTurn() {
+        return enqueue(new Command<Turn>(null));
+    }
+
+    private <T> CompletionStage<T> enqueue(Command<T> command) {
         lock.lock();
         try {
             if (closed) {
@@ -147,8 +204,14 @@ final class CommandQueue {
     }
 
     private void drain() {
+        Command<?> request = poll(true);
+        if (request != null) {
+            grantTurn(request);
+            return;
+        }
         Batch batch = decide();
         if (batch.records.isEmpty()) {
+            log.nothingToPropose(batch.base);
             finish(batch, null);
             return;
         }
@@ -165,6 +228,13 @@ final class CommandQueue {
                     "Could not propose an entry to the metadata log; its commands are refused.", e);
             proposed(batch, e);
         }
+    }
+
+    @SuppressWarnings("unchecked") // Only takeTurn creates a command without a decision.
+    private void grantTurn(Command<?> request) {
+        var turn = new Turn();
+        scheduler.schedule(turn::close, TURN_NANOS);
+        ((Command<Turn>) request).outcome.complete(turn);
     }
 
     private void propose(Batch batch) {
@@ -219,19 +289,21 @@ final class CommandQueue {
         MetadataImage speculative = base;
         List<Decided<?>> decided = new ArrayList<>();
         List<MetadataRecord> records = new ArrayList<>();
-        Command<?> command = poll();
+        Command<?> command = poll(false);
         while (command != null) {
             speculative = decide(command, speculative, decided, records);
             boolean full = decided.size() >= MAX_COMMANDS || records.size() >= MAX_RECORDS;
-            command = full ? null : poll();
+            command = full ? null : poll(false);
         }
         return new Batch(proposer + "-" + ++proposals, decided, records, base.version());
     }
 
-    private @Nullable Command<?> poll() {
+    /** Removes the first waiting command if it is of the given kind. */
+    private @Nullable Command<?> poll(boolean turn) {
         lock.lock();
         try {
-            return waiting.poll();
+            Command<?> first = waiting.peek();
+            return first != null && (first.decision == null) == turn ? waiting.remove() : null;
         } finally {
             lock.unlock();
         }
@@ -243,7 +315,7 @@ final class CommandQueue {
             List<Decided<?>> decided,
             List<MetadataRecord> records) {
         try {
-            Change<T> change = command.decision.decide(before);
+            Change<T> change = requireNonNull(command.decision).decide(before);
             MetadataImage after = Replay.apply(before, change.records());
             records.addAll(change.records());
             decided.add(new Decided<>(command, change.result()));
@@ -289,7 +361,18 @@ final class CommandQueue {
 
     private void decideAgain(Batch batch) {
         List<Command<?>> commands = new ArrayList<>();
-        batch.decided.forEach(decided -> commands.add(decided.command));
+        for (Decided<?> decided : batch.decided) {
+            if (decided.command.attempt < MAX_ATTEMPTS) {
+                commands.add(decided.command.again());
+            } else {
+                decided.command.outcome.completeExceptionally(
+                        new RefusedException(
+                                Reason.BUSY,
+                                "other nodes have changed the metadata during each of "
+                                        + MAX_ATTEMPTS
+                                        + " attempts; try again"));
+            }
+        }
         next(commands);
     }
 

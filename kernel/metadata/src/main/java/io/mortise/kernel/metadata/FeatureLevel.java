@@ -40,7 +40,10 @@ public enum FeatureLevel {
     BROKER_NODES(7, 4),
 
     /** The metadata has tenants, groups of users and quotas. */
-    TENANTS_GROUPS_AND_QUOTAS(8, 4);
+    TENANTS_GROUPS_AND_QUOTAS(8, 4),
+
+    /** Broker nodes number their requests, so that a repeated one is applied once. */
+    NUMBERED_REQUESTS(9, 5);
 
     /** The highest level that this release supports. */
     public static final FeatureLevel LATEST = values()[values().length - 1];

@@ -8,13 +8,15 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
 import io.mortise.kernel.link.Uplink;
-import io.mortise.kernel.link.Wire;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import io.mortise.kernel.metadata.MetadataFrames.Committed;
+import io.mortise.kernel.metadata.MetadataFrames.Propose;
+import io.mortise.kernel.metadata.MetadataFrames.Proposed;
+import io.mortise.kernel.metadata.MetadataFrames.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -24,6 +26,9 @@ import java.util.concurrent.CompletionStage;
 public final class FollowedMetadataLog implements MetadataLog {
     private final Uplink.Lane proposals;
     private volatile @Nullable StateMachine machine;
+
+    /** True after a stale proposal, when the active node waits for the next one. */
+    private volatile boolean hasTurn;
 
     public FollowedMetadataLog(Uplink uplink) {
         this.proposals = uplink.lane(1);
@@ -38,19 +43,34 @@ public final class FollowedMetadataLog implements MetadataLog {
     public void follow(NodeStream stream) {
         stream.on(
                 Op.SNAPSHOT,
-                (body, _) -> requireNonNull(machine).restore(Wire.getList(body, Wire::getBytes)));
+                Snapshot::read,
+                (it, _) -> requireNonNull(machine).restore(it.chunks()));
         stream.on(
-                Op.METADATA,
-                (body, _) -> requireNonNull(machine).apply(ByteBufUtil.getBytes(body)));
+                Op.METADATA, Committed::read, (it, _) -> requireNonNull(machine).apply(it.entry()));
     }
 
     @Override
     public CompletionStage<Void> propose(byte[] entry) {
         String proposal = decode(entry).proposal();
+        hasTurn = false;
         return proposals
-                .call(Op.PROPOSE, Unpooled.wrappedBuffer(entry))
+                .call(new Propose(entry))
                 .thenAccept(
-                        body -> requireNonNull(machine).forwarded(proposal, body.readBoolean()));
+                        body -> {
+                            boolean stale = Proposed.read(body).stale();
+                            hasTurn = stale;
+                            requireNonNull(machine).forwarded(proposal, stale);
+                        });
+    }
+
+    @Override
+    public void nothingToPropose(long version) {
+        if (hasTurn) {
+            hasTurn = false;
+            proposals.call(
+                    new Propose(RecordCodec.write(new RecordCodec.Entry(version, "", List.of()))),
+                    (_, _) -> {});
+        }
     }
 
     static RecordCodec.Entry decode(byte[] entry) {

@@ -125,11 +125,23 @@ public final class Metadata implements AutoCloseable {
      */
     public <T> CompletionStage<T> change(Decision<T> decision) {
         String fault = broken;
-        return fault == null
-                ? commands.submit(now -> withinLimits(now, decision.decide(now)))
-                : CommandQueue.refused(
-                        Reason.METADATA_UNAVAILABLE,
-                        "metadata cannot be applied on this node: " + fault);
+        return fault == null ? commands.submit(limited(decision)) : unavailable(fault);
+    }
+
+    /** Completes with a turn in which no other command changes the image. */
+    CompletionStage<CommandQueue.Turn> takeTurn() {
+        String fault = broken;
+        return fault == null ? commands.takeTurn() : unavailable(fault);
+    }
+
+    private static <T> CompletionStage<T> unavailable(String fault) {
+        return CommandQueue.refused(
+                Reason.METADATA_UNAVAILABLE, "metadata cannot be applied on this node: " + fault);
+    }
+
+    /** Returns a decision that is refused beyond the {@link MetadataLimits}. */
+    <T> Decision<T> limited(Decision<T> decision) {
+        return now -> withinLimits(now, decision.decide(now));
     }
 
     /** Returns the reason why entries cannot be applied on this node, or null if they can. */

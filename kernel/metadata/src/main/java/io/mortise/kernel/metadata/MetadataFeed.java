@@ -3,27 +3,39 @@
 
 package io.mortise.kernel.metadata;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
 import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.metadata.MetadataFrames.Committed;
+import io.mortise.kernel.metadata.MetadataFrames.Propose;
+import io.mortise.kernel.metadata.MetadataFrames.Proposed;
+import io.mortise.kernel.metadata.MetadataFrames.Snapshot;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Sends the metadata and its changes to one broker node, and commits that node's proposals.
  * Confined to the stream's event loop.
+ *
+ * <p>A proposal is valid only for the image on which it was decided, and the active node's own
+ * commands would nearly always be quicker. A stale proposal therefore gets a turn, in which the
+ * node receives the current image and decides again.
  */
 public final class MetadataFeed {
     private final Metadata metadata;
     private final NodeStream stream;
     private final Queue<RecordCodec.Entry> unsent = new ConcurrentLinkedQueue<>();
     private long sentVersion;
+
+    /** The turn that is kept for the node's next proposal, or null. */
+    private CommandQueue.@Nullable Turn kept;
 
     /** Sends a snapshot, and serves the stream until it closes. */
     public MetadataFeed(Metadata metadata, NodeStream stream) {
@@ -39,9 +51,8 @@ public final class MetadataFeed {
                         ::close);
         MetadataImage image = metadata.announcedImage();
         sentVersion = image.version();
-        stream.send(
-                Op.SNAPSHOT, Wire.putList(Wire.body(), SnapshotCodec.write(image), Wire::putBytes));
-        stream.on(Op.PROPOSE, this::propose);
+        stream.send(new Snapshot(SnapshotCodec.write(image)));
+        stream.on(Op.PROPOSE, Propose::read, this::propose);
     }
 
     /** Sends all changes that this node has applied. */
@@ -52,28 +63,48 @@ public final class MetadataFeed {
         for (RecordCodec.Entry entry = unsent.poll(); entry != null; entry = unsent.poll()) {
             if (entry.base() == sentVersion) {
                 sentVersion++;
-                stream.send(Op.METADATA, Unpooled.wrappedBuffer(RecordCodec.write(entry)));
+                stream.send(new Committed(RecordCodec.write(entry)));
             }
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Earlier commands of a batch do not change the version.
-    private void propose(ByteBuf body, Reply reply) {
-        RecordCodec.Entry entry = FollowedMetadataLog.decode(ByteBufUtil.getBytes(body));
+    private void propose(Propose request, Reply reply) {
+        RecordCodec.Entry entry = FollowedMetadataLog.decode(request.entry());
+        CommandQueue.Turn held = kept;
+        kept = null;
+        if (entry.records().isEmpty()) {
+            if (held != null) {
+                held.close();
+            }
+            reply.send(new Proposed(false));
+            return;
+        }
+        CompletionStage<CommandQueue.Turn> turn =
+                held == null ? metadata.takeTurn() : completedFuture(held);
         reply.sendWhenDone(
-                metadata.change(
-                                image -> {
-                                    boolean stale =
-                                            image != metadata.image()
-                                                    || image.version() != entry.base();
-                                    return new Metadata.Change<>(
-                                            stale ? List.of() : entry.records(), stale);
-                                })
+                turn.thenComposeAsync(it -> commit(entry, it), stream.loop())
                         .thenApplyAsync(
                                 stale -> {
                                     flush();
-                                    return Wire.body().writeBoolean(stale);
+                                    return new Proposed(stale);
                                 },
                                 stream.loop()));
+    }
+
+    /** Completes with true if the entry is stale. */
+    @SuppressWarnings("ReferenceEquality") // Earlier commands of a batch do not change the version.
+    private CompletionStage<Boolean> commit(RecordCodec.Entry entry, CommandQueue.Turn turn) {
+        if (!turn.hasEnded() && metadata.image().version() != entry.base()) {
+            kept = turn;
+            return completedFuture(true);
+        }
+        return turn.submit(
+                metadata.limited(
+                        image -> {
+                            boolean stale =
+                                    image != metadata.image() || image.version() != entry.base();
+                            return new Metadata.Change<>(
+                                    stale ? List.of() : entry.records(), stale);
+                        }));
     }
 }

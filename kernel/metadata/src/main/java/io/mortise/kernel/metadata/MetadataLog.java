@@ -36,6 +36,9 @@ public interface MetadataLog extends AutoCloseable {
      */
     CompletionStage<Void> propose(byte[] entry);
 
+    /** Called in place of {@link #propose} if the commands change nothing in an image's version. */
+    default void nothingToPropose(long version) {}
+
     /**
      * Writes a snapshot and drops the entries that it covers. May block. Implementations also take
      * snapshots automatically.

@@ -4,19 +4,18 @@ package io.mortise.kernel.quota;
 
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
-import io.mortise.spi.TenantId;
-import io.netty.buffer.ByteBuf;
+import io.mortise.kernel.quota.QuotaFrames.Total;
+import io.mortise.kernel.quota.QuotaFrames.Totals;
+import io.mortise.kernel.quota.QuotaFrames.Use;
+import io.mortise.kernel.quota.QuotaFrames.UseReport;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Adds the use of one broker node to the active node's totals. Confined to the stream's event loop.
- *
- * <p>A request lists tenants, each with its name, its connections on the node, and the bytes that
- * were published and consumed since the last request. For each, the response has the connections on
- * the other nodes, the two debts in nanoseconds, and the stored bytes.
  */
 public final class QuotaLedger {
     private final TenantQuotas quotas;
@@ -31,23 +30,25 @@ public final class QuotaLedger {
     /** Answers a node's reports. Its connections count until the stream closes. */
     public static void serve(NodeStream stream, TenantQuotas quotas) {
         var ledger = new QuotaLedger(quotas);
-        stream.on(Op.QUOTA_USE, (body, reply) -> reply.send(ledger.add(body)));
+        stream.on(Op.QUOTA_USE, UseReport::read, (report, reply) -> reply.send(ledger.add(report)));
         stream.onClose(() -> ledger.replaceConnections(new HashMap<>()));
     }
 
-    private ByteBuf add(ByteBuf report) {
+    private Totals add(UseReport report) {
         Map<TenantQuota, Integer> reported = new HashMap<>();
-        ByteBuf totals = Wire.body();
-        for (int left = report.readInt(); left > 0; left--) {
-            TenantQuota tenant = quotas.retain(new TenantId(Wire.getText(report)));
-            reported.put(tenant, report.readInt());
-            totals.writeInt(tenant.connections() - connections.getOrDefault(tenant, 0))
-                    .writeLong(tenant.publishing().debtAfter(report.readLong()))
-                    .writeLong(tenant.consuming().debtAfter(report.readLong()))
-                    .writeLong(tenant.storedBytes());
+        List<Total> totals = new ArrayList<>();
+        for (Use use : report.uses()) {
+            TenantQuota tenant = quotas.retain(use.tenant());
+            reported.put(tenant, use.connections());
+            totals.add(
+                    new Total(
+                            tenant.connections() - connections.getOrDefault(tenant, 0),
+                            tenant.publishing().debtAfter(use.publishedBytes()),
+                            tenant.consuming().debtAfter(use.consumedBytes()),
+                            tenant.storedBytes()));
         }
         replaceConnections(reported);
-        return totals;
+        return new Totals(totals);
     }
 
     private void replaceConnections(Map<TenantQuota, Integer> reported) {

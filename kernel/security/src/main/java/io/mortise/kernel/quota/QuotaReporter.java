@@ -3,10 +3,12 @@
 package io.mortise.kernel.quota;
 
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
-import io.netty.buffer.ByteBuf;
+import io.mortise.kernel.quota.QuotaFrames.Total;
+import io.mortise.kernel.quota.QuotaFrames.Totals;
+import io.mortise.kernel.quota.QuotaFrames.Use;
+import io.mortise.kernel.quota.QuotaFrames.UseReport;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -53,27 +55,28 @@ public final class QuotaReporter {
         awaitsResponse = true;
         reportedNothing = tenants.isEmpty();
         stream.call(
-                Op.QUOTA_USE,
-                Wire.putList(Wire.body(), tenants, QuotaReporter::putUse),
+                new UseReport(tenants.stream().map(QuotaReporter::takeUse).toList()),
                 (body, refusal) -> {
                     awaitsResponse = false;
                     if (refusal == null) {
-                        tenants.forEach(it -> follow(it, body));
+                        Iterator<Total> totals = Totals.read(body).totals().iterator();
+                        tenants.forEach(it -> follow(it, totals.next()));
                     }
                 });
     }
 
-    private static void putUse(ByteBuf out, TenantQuota tenant) {
-        Wire.putText(out, tenant.id().name())
-                .writeInt(tenant.localConnections())
-                .writeLong(tenant.publishing().takeUnreported())
-                .writeLong(tenant.consuming().takeUnreported());
+    private static Use takeUse(TenantQuota tenant) {
+        return new Use(
+                tenant.id(),
+                tenant.localConnections(),
+                tenant.publishing().takeUnreported(),
+                tenant.consuming().takeUnreported());
     }
 
-    private static void follow(TenantQuota tenant, ByteBuf totals) {
-        tenant.remoteConnections(totals.readInt());
-        tenant.publishing().follow(totals.readLong());
-        tenant.consuming().follow(totals.readLong());
-        tenant.storedBytes(totals.readLong());
+    private static void follow(TenantQuota tenant, Total total) {
+        tenant.remoteConnections(total.connections());
+        tenant.publishing().follow(total.publishDebtNanos());
+        tenant.consuming().follow(total.consumeDebtNanos());
+        tenant.storedBytes(total.storedBytes());
     }
 }

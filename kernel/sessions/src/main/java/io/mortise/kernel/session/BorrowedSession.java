@@ -9,9 +9,15 @@ import io.mortise.kernel.delivery.loop.LoopContext;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.publish.TopicRoutes;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.session.LendingFrames.Adopt;
+import io.mortise.kernel.session.LendingFrames.Connect;
+import io.mortise.kernel.session.LendingFrames.Inspected;
+import io.mortise.kernel.session.LendingFrames.Opened;
+import io.mortise.kernel.session.SessionFrames.Count;
+import io.mortise.kernel.session.SessionFrames.DiscardWill;
+import io.mortise.kernel.session.SessionFrames.Event;
+import io.mortise.kernel.session.SessionFrames.Unsettled;
 import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
@@ -58,25 +64,32 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     /** Why the session must end before it has begun, or null. */
     private @Nullable Refusal ending;
 
+    /** The term of the last active node that has accepted the session. */
+    private long term;
+
     private int notSharedCount;
     private int sharedCount;
     private boolean returned;
 
-    BorrowedSession(
-            BorrowedSessions node,
-            long number,
-            SessionRequest request,
-            boolean kept,
-            ResumedState state) {
+    BorrowedSession(BorrowedSessions node, SessionRequest request, Opened opened, long term) {
         this.node = node;
-        this.number = number;
+        this.number = opened.session();
         this.request = request;
-        this.state = state;
-        this.requests = new SessionRequests(number, node.window, this::execute);
-        this.journal =
-                new Journal(this, request.loop(), StateLog.key(tenant(), request.clientId()), kept);
+        this.term = term;
+        StoredSession stored = opened.stored();
+        this.state =
+                stored == null
+                        ? ResumedState.fresh(opened.incarnation(), request.expirySeconds())
+                        : ResumedState.of(stored, request.expirySeconds());
+        String key = StateLog.key(tenant(), request.clientId());
+        this.requests = new SessionRequests(number, StateLog.shardIndex(key), node, this::execute);
+        this.journal = new Journal(this, request.loop(), key, opened.kept());
         this.claims = new RemoteClaims(requests);
         this.groups = new RemoteGroups(requests, node.services);
+    }
+
+    long number() {
+        return number;
     }
 
     private TenantId tenant() {
@@ -163,38 +176,37 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
         if (session == null) {
             reply.complete(null);
         } else {
-            reply.sendWhenDone(
-                    session.snapshot()
-                            .thenApply(
-                                    it ->
-                                            it == null
-                                                    ? Wire.body()
-                                                    : SessionWire.putState(Wire.body(), it)));
+            reply.sendWhenDone(session.snapshot().thenApply(Inspected::new));
         }
     }
 
     /** Names the session on a new stream, and repeats its requests once it is accepted. */
-    void list(NodeStream stream) {
+    void list(NodeStream stream, long activeTerm) {
         if (returned) {
             return;
         }
         requests.interrupt();
-        // Only a stored session recognizes a repeated publish, and a queue repeats its message.
+        // A queue repeats its message, and a later active node recognizes a repeated publish only
+        // for a stored session.
+        boolean forgetsIdentifiers = activeTerm != term && !journal.kept();
         if ((session != null && session.isTransferring())
-                || (!journal.kept() && publisher != null && publisher.hasUnreleased())) {
+                || (forgetsIdentifiers && publisher != null && publisher.hasUnreleased())) {
             abandon(UNKNOWN_OUTCOME);
             return;
         }
-        ByteBuf body = requests.body().writeLong(state.incarnation()).writeBoolean(journal.kept());
-        Wire.putList(body, claims.granted(), SessionWire::putFilter);
-        Wire.putList(body, groups.filters(), SessionWire::putFilter);
         stream.call(
-                Op.ADOPT,
-                SessionWire.putRequest(body, request, null),
+                new Adopt(
+                        number,
+                        state.incarnation(),
+                        journal.kept(),
+                        claims.granted(),
+                        groups.filters(),
+                        Connect.of(request, null)),
                 (_, refusal) ->
                         execute(
                                 () -> {
                                     if (refusal == null) {
+                                        term = activeTerm;
                                         requests.resume(stream);
                                     } else if (!refusal.equals(NodeStream.BROKEN)) {
                                         abandon(refusal);
@@ -227,8 +239,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     @Override
     public void append(ByteBuf event, Journal.@Nullable Confirmation then) {
         requests.call(
-                Op.EVENT,
-                requests.body(event.readableBytes()).writeBytes(event),
+                new Event(number, event),
                 (_, refusal) -> {
                     if (then != null) {
                         then.completed(refusal);
@@ -272,7 +283,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
         positions.forEach(
                 (partition, offset) -> {
                     if (offset == StoredSession.UNSETTLED) {
-                        requests.send(Op.UNSETTLED, partition.write(requests.body()));
+                        requests.send(new Unsettled(number, partition));
                     }
                 });
     }
@@ -287,7 +298,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     }
 
     private void sendCounts() {
-        requests.send(Op.COUNT, requests.body().writeInt(notSharedCount).writeInt(sharedCount));
+        requests.send(new Count(number, notSharedCount, sharedCount));
     }
 
     @Override
@@ -302,7 +313,7 @@ final class BorrowedSession implements SessionBackend, Journal.Store {
     public void closing(End end) {
         nearlyCaughtUp();
         if (end == End.NORMAL && request.will() != null) {
-            requests.send(Op.DISCARD_WILL, requests.body());
+            requests.send(new DiscardWill(number));
         }
     }
 

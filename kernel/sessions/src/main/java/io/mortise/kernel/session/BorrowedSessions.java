@@ -8,12 +8,29 @@ import static java.util.Objects.requireNonNull;
 import io.mortise.kernel.delivery.DeliveryServices;
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.loop.LoopContexts;
+import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
 import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.link.Uplink;
-import io.mortise.kernel.link.Wire;
 import io.mortise.kernel.postings.LevelIndex;
+import io.mortise.kernel.runtime.BrokerMemory;
+import io.mortise.kernel.session.GroupFrames.Lost;
+import io.mortise.kernel.session.GroupFrames.Offer;
+import io.mortise.kernel.session.GroupFrames.OfferUnstored;
+import io.mortise.kernel.session.GroupFrames.ToMember;
+import io.mortise.kernel.session.LendingFrames.ConfirmOpen;
+import io.mortise.kernel.session.LendingFrames.Connect;
+import io.mortise.kernel.session.LendingFrames.EndSession;
+import io.mortise.kernel.session.LendingFrames.Inspect;
+import io.mortise.kernel.session.LendingFrames.NumberedOpen;
+import io.mortise.kernel.session.LendingFrames.Open;
+import io.mortise.kernel.session.LendingFrames.OpenConfirmed;
+import io.mortise.kernel.session.LendingFrames.Opened;
+import io.mortise.kernel.session.LendingFrames.ReturnSession;
+import io.mortise.kernel.session.LendingFrames.Unstored;
+import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
@@ -24,18 +41,15 @@ import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Sessions;
 import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.plugin.Metrics;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -53,10 +67,12 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
 
     private static final int MAX_SAVES_PER_ROUND = 5_000;
 
+    private static final int MAX_OPENS = 2_048;
+
     final DeliveryServices services;
     final LoopContexts contexts;
     final ResumeThrottle throttle;
-    final SendWindow window = new SendWindow();
+    final RequestLimits limits = new RequestLimits();
     private final Uplink uplink;
     private final SessionMetadata metadata;
     private final Uplink.Lane opens;
@@ -65,10 +81,21 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     private final SessionCounters counters;
     private final SubscriptionWarnings warnings = new SubscriptionWarnings();
     private final Map<Long, BorrowedSession> sessions = new ConcurrentHashMap<>();
-    private final Queue<Runnable> saves = new ConcurrentLinkedQueue<>();
+
+    /** Its destinations are the shards of the session log. */
+    private final SharedWindow openWindow = new SharedWindow(MAX_OPENS);
+
+    /** Whether the client is gone, by the number of each unanswered request to open a session. */
+    private final Map<Long, BooleanSupplier> opening = new ConcurrentHashMap<>();
+
+    private final AtomicLong lastOpen = new AtomicLong();
+    private final Metrics.Counter refusals;
+    private final PendingSaves saves = new PendingSaves();
     private final AtomicInteger ticks = new AtomicInteger();
     private final Registration ticking;
     private volatile @Nullable NodeStream stream;
+    private volatile long term;
+    private volatile boolean activeHeapIsFull;
 
     public BorrowedSessions(
             DeliveryServices services, Uplink uplink, SessionMetadata metadata, Metrics metrics) {
@@ -76,8 +103,9 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
         this.metadata = metadata;
         this.services = services;
         this.contexts = new LoopContexts(services, null, null);
-        this.opens = uplink.lane(1_024);
-        this.retained = new RemoteRetained(uplink);
+        this.opens = uplink.lane(MAX_OPENS);
+        this.refusals = BrokerMemory.refusalCounter(metrics);
+        this.retained = new RemoteRetained(uplink, () -> term);
         this.tables = new RemoteTables(uplink);
         this.throttle = new ResumeThrottle(services, tables);
         this.counters = new SessionCounters(metrics);
@@ -86,9 +114,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
 
     private void tick() {
         if (ticks.incrementAndGet() % TICKS_PER_SAVE_ROUND == 0) {
-            for (int i = Math.min(MAX_SAVES_PER_ROUND, saves.size()); i > 0; i--) {
-                saves.remove().run();
-            }
+            saves.runRound(MAX_SAVES_PER_ROUND);
         }
         tables.refresh();
         throttle.advance();
@@ -100,63 +126,112 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
         return sessions.size();
     }
 
+    /** Sets whether the active node refuses new state. */
+    public void activeHeap(boolean full) {
+        activeHeapIsFull = full;
+    }
+
+    /** Returns true if the cluster's feature level allows a kind of request. */
+    boolean supports(Op op) {
+        NodeStream current = stream;
+        return current != null && current.supports(op);
+    }
+
     @Override
     public void open(SessionRequest request, Receiver receiver, OpenCallback callback) {
-        opens.call(
-                Op.OPEN,
-                SessionWire.putRequest(Wire.body(), request, request.will()),
+        open(request, () -> false, receiver, callback);
+    }
+
+    @Override
+    public void open(
+            SessionRequest request,
+            BooleanSupplier gone,
+            Receiver receiver,
+            OpenCallback callback) {
+        long number = lastOpen.incrementAndGet();
+        Connect connect = Connect.of(request, request.will());
+        Encoded open =
+                Encoded.request(
+                        supports(Op.NUMBERED_OPEN)
+                                ? new NumberedOpen(number, connect)
+                                : new Open(connect));
+        SessionConnection.releaseWill(request);
+        Integer shard =
+                StateLog.shardIndex(StateLog.key(request.principal().tenant(), request.clientId()));
+        NodeStream.Callback answered =
                 (body, refusal) -> {
-                    if (refusal != null) {
+                    opening.remove(number);
+                    openWindow.release(shard, 1);
+                    if (refusal == null) {
+                        begin(
+                                new BorrowedSession(this, request, Opened.read(body), term),
+                                receiver,
+                                callback);
+                    } else {
                         new LoopTurn(request.loop(), services.buffers())
                                 .execute(() -> callback.completed(null, refusal));
-                        return;
                     }
-                    long number = body.readLong();
-                    var session =
-                            new BorrowedSession(
-                                    this,
-                                    number,
-                                    request,
-                                    body.readBoolean(),
-                                    ResumedState.read(body, request.expirySeconds()));
-                    sessions.put(number, session);
-                    NodeStream answering = requireNonNull(stream);
-                    session.execute(() -> session.begin(answering, receiver, callback));
-                });
+                };
+        opening.put(number, gone);
+        openWindow.whenReserved(shard, () -> opens.call(open, gone, answered));
+    }
+
+    private void begin(BorrowedSession session, Receiver receiver, OpenCallback callback) {
+        sessions.put(session.number(), session);
+        NodeStream answering = requireNonNull(stream);
+        session.execute(() -> session.begin(answering, receiver, callback));
     }
 
     /** Forgets a session and tells the active node. Returns false if that was done before. */
     boolean giveBack(long number) {
         boolean held = sessions.remove(number) != null;
         if (held) {
-            requireNonNull(stream).send(Op.RETURN, Wire.body().writeLong(number));
+            requireNonNull(stream).send(new ReturnSession(number));
         }
         return held;
     }
 
     /**
      * Names all sessions on a new stream. Called on its event loop, after its predecessor has
-     * closed.
+     * closed, and in the task that passes it to the uplink.
+     *
+     * @param activeTerm the term of the stream's active node
      */
-    public void attach(NodeStream next) {
+    public void attach(NodeStream next, long activeTerm) {
         stream = next;
+        term = activeTerm;
         next.on(
                 Op.UNSTORED,
-                (body, _) -> contexts.deliverUnstored(SessionWire.getTenant(body), body));
+                Unstored::read,
+                (it, _) -> contexts.deliverUnstored(it.tenant(), it.single()));
+        next.on(
+                Op.CONFIRM_OPEN,
+                ConfirmOpen::read,
+                (it, reply) ->
+                        reply.send(
+                                new OpenConfirmed(
+                                        !opening.getOrDefault(it.number(), () -> true)
+                                                .getAsBoolean())));
         next.on(
                 Op.END,
-                (body, reply) -> toSession(body, reply, it -> it.end(Wire.getRefusal(body))));
-        next.on(Op.INSPECT, (body, reply) -> toSession(body, reply, it -> it.inspect(reply)));
-        for (Op op : List.of(Op.GROUP_DELIVERY, Op.GROUP_UNSTORED, Op.GROUP_CLOSED)) {
-            next.on(
-                    op,
-                    (body, reply) -> toSession(body, reply, it -> it.groups().received(op, body)));
-        }
+                EndSession::read,
+                (end, reply) -> toSession(end, reply, it -> it.end(end.reason())));
+        next.on(
+                Op.INSPECT,
+                Inspect::read,
+                (inspect, reply) -> toSession(inspect, reply, it -> it.inspect(reply)));
+        next.on(Op.GROUP_DELIVERY, Offer::read, this::toMember);
+        next.on(Op.GROUP_UNSTORED, OfferUnstored::read, this::toMember);
+        next.on(Op.GROUP_CLOSED, Lost::read, this::toMember);
+        listSessions(next, activeTerm);
+    }
+
+    private void listSessions(NodeStream next, long activeTerm) {
         var missing = new AtomicInteger(1);
         Runnable listed =
                 () -> {
                     if (missing.decrementAndGet() == 0) {
-                        next.send(Op.LISTED, Unpooled.EMPTY_BUFFER);
+                        next.send(Signal.LISTED);
                     }
                 };
         for (BorrowedSession session : sessions.values()) {
@@ -164,7 +239,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
             Runnable list =
                     () -> {
                         try {
-                            session.list(next);
+                            session.list(next, activeTerm);
                         } finally {
                             listed.run();
                         }
@@ -173,11 +248,16 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
                 listed.run();
             }
         }
-        listed.run();
+        // The list ends after the uplink has repeated the requests that open sessions.
+        next.loop().execute(listed);
     }
 
-    private void toSession(ByteBuf body, Reply reply, Consumer<BorrowedSession> action) {
-        BorrowedSession session = sessions.get(body.readLong());
+    private void toMember(ToMember frame, Reply reply) {
+        toSession(frame, reply, it -> it.groups().received(frame));
+    }
+
+    private void toSession(SessionFrame frame, Reply reply, Consumer<BorrowedSession> action) {
+        BorrowedSession session = sessions.get(frame.session());
         if (session == null || !session.execute(() -> action.accept(session))) {
             reply.complete(null);
         }
@@ -189,6 +269,7 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
      */
     public void abandonAll(Refusal why) {
         sessions.values().forEach(it -> it.execute(() -> it.abandon(why)));
+        sessions.clear(); // The next lease must not wait for an event loop that hangs.
     }
 
     @Override
@@ -228,8 +309,27 @@ public final class BorrowedSessions implements Sessions, SessionHost, AutoClosea
     }
 
     @Override
-    public void whenSaveIsDue(LoopTurn turn, Runnable save) {
-        saves.add(() -> turn.execute(save));
+    public @Nullable Refusal admit(String what, boolean stored) {
+        if (stored && activeHeapIsFull) {
+            refusals.add(1);
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    "no memory for "
+                            + what
+                            + ": the heap of the active node is full. Delete what is no longer"
+                            + " needed, or raise its -Xmx in MORTISE_JAVA_OPTS");
+        }
+        return services.memory().admit(what);
+    }
+
+    @Override
+    public boolean isFull() {
+        return activeHeapIsFull || services.memory().isFull();
+    }
+
+    @Override
+    public void whenSaveIsDue(LoopTurn turn, Runnable save, boolean overdue) {
+        saves.add(turn, save);
     }
 
     @Override

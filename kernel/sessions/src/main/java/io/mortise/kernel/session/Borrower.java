@@ -6,36 +6,57 @@ package io.mortise.kernel.session;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.delivery.append.LoopTurn;
-import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
 import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.link.Request;
+import io.mortise.kernel.link.Signal;
 import io.mortise.kernel.mirror.MirrorSource;
+import io.mortise.kernel.session.GroupFrames.Command;
+import io.mortise.kernel.session.GroupFrames.Join;
+import io.mortise.kernel.session.GroupFrames.Left;
+import io.mortise.kernel.session.LendingFrames.Adopt;
+import io.mortise.kernel.session.LendingFrames.Connect;
+import io.mortise.kernel.session.LendingFrames.NumberedOpen;
+import io.mortise.kernel.session.LendingFrames.Open;
+import io.mortise.kernel.session.LendingFrames.ReturnSession;
+import io.mortise.kernel.session.SessionFrames.Answered;
+import io.mortise.kernel.session.SessionFrames.Barrier;
+import io.mortise.kernel.session.SessionFrames.Count;
+import io.mortise.kernel.session.SessionFrames.DiscardWill;
+import io.mortise.kernel.session.SessionFrames.Event;
+import io.mortise.kernel.session.SessionFrames.Numbered;
+import io.mortise.kernel.session.SessionFrames.Publish;
+import io.mortise.kernel.session.SessionFrames.Release;
+import io.mortise.kernel.session.SessionFrames.Unclaim;
+import io.mortise.kernel.session.SessionFrames.Unsettled;
 import io.mortise.kernel.session.SessionOpening.Adoption;
-import io.mortise.spi.broker.AddressFilter;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Session.End;
-import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.LongObjectHashMap;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The sessions that one broker node holds during its lease. Confined to the event loop of that
  * node's streams, unless a method states otherwise.
  */
 public final class Borrower {
-    private interface SessionHandler {
-        void handle(LentSession session, ByteBuf body, Reply reply);
+    /** The sessions of a node that a full heap does not refuse, as for a listener's connections. */
+    private static final long SESSIONS_AT_FULL_HEAP = Runtime.getRuntime().maxMemory() >> 18;
+
+    private interface SessionHandler<T> {
+        void handle(LentSession session, T request, Reply reply);
     }
 
     private final SessionLending lending;
@@ -46,6 +67,11 @@ public final class Borrower {
     /** The sessions that the node has not yet named on its current stream. */
     private Set<LentSession> unlisted = new HashSet<>();
 
+    /** Those of them whose opening the node may repeat, by the number of that request. */
+    private Map<Long, LentSession> byOpenNumber = Map.of();
+
+    private boolean listing;
+    private boolean listProgressed;
     private volatile @Nullable NodeStream stream;
 
     Borrower(SessionLending lending, Executor loop) {
@@ -70,92 +96,155 @@ public final class Borrower {
     public void attach(NodeStream next, MirrorSource mirrors) {
         stream = next;
         unlisted = new HashSet<>(sessions.values());
+        byOpenNumber =
+                unlisted.stream()
+                        .filter(LentSession::hasOpenNumber)
+                        .collect(
+                                Collectors.toMap(
+                                        LentSession::openNumber, it -> it, (first, _) -> first));
+        listing = true;
         next.on(
                 Op.OPEN,
-                (body, reply) -> open(next, mirrors, SessionWire.getRequest(body, loop), reply));
-        next.on(Op.ADOPT, this::adopt);
-        next.on(Op.LISTED, (_, _) -> endUnlisted());
-        on(Op.PUBLISH, LentSession::publish);
-        on(Op.RELEASE_ID, LentSession::releaseIdentifier);
-        on(Op.EVENT, (session, body, reply) -> session.backend().append(body, reply::complete));
-        on(Op.BARRIER, (session, body, reply) -> session.barrier(mirrors, body, reply));
-        on(Op.DISCARD_WILL, (session, _, reply) -> session.backend().discardWill(reply::complete));
-        on(Op.GROUP_JOIN, (session, body, reply) -> session.groups().join(body, reply));
-        on(Op.GROUP_COMMAND, (session, body, reply) -> session.groups().command(body, reply));
+                Open::read,
+                (it, reply) -> open(mirrors, LentSession.NO_OPEN_NUMBER, it.connect(), reply));
+        next.on(
+                Op.NUMBERED_OPEN,
+                NumberedOpen::read,
+                (it, reply) -> open(mirrors, it.number(), it.connect(), reply));
+        next.on(Op.ADOPT, Adopt::read, this::adopt);
+        next.on(Signal.LISTED, _ -> endUnlisted());
+        on(Op.NUMBERED, Numbered::read, LentSession::applyOnce);
+        on(Op.PUBLISH, Publish::read, LentSession::apply);
+        on(Op.RELEASE_ID, Release::read, LentSession::apply);
+        on(Op.EVENT, Event::read, LentSession::apply);
+        on(
+                Op.BARRIER,
+                Barrier::read,
+                (session, it, reply) -> session.barrier(mirrors, it.claims(), reply));
+        on(
+                Op.DISCARD_WILL,
+                DiscardWill::read,
+                (session, _, reply) -> session.backend().discardWill(reply::complete));
+        on(Op.GROUP_JOIN, Join::read, (session, it, reply) -> session.groups().join(it, reply));
+        on(
+                Op.GROUP_COMMAND,
+                Command::read,
+                (session, it, reply) -> session.groups().command(it, reply));
         onUpdate(
-                Op.GROUP_LEFT,
-                (session, body) -> session.groups().left(SessionWire.getFilter(body)));
-        onUpdate(Op.UNCLAIM, (session, body) -> session.unclaim(SessionWire.getFilter(body)));
+                Op.ANSWERED,
+                Answered::read,
+                (session, it) -> session.answeredBelow(it.answeredBelow()));
+        onUpdate(Op.GROUP_LEFT, Left::read, (session, it) -> session.groups().left(it.filter()));
+        onUpdate(Op.UNCLAIM, Unclaim::read, (session, it) -> session.unclaim(it.filter()));
         onUpdate(
                 Op.UNSETTLED,
-                (session, body) ->
-                        session.backend()
-                                .noted(Map.of(PartitionKey.read(body), StoredSession.UNSETTLED)));
+                Unsettled::read,
+                (session, it) ->
+                        session.backend().noted(Map.of(it.partition(), StoredSession.UNSETTLED)));
         onUpdate(
                 Op.COUNT,
-                (session, body) -> session.backend().count(body.readInt(), body.readInt()));
-        onUpdate(Op.RETURN, (session, _) -> session.end(End.ABNORMAL));
+                Count::read,
+                (session, it) -> session.backend().count(it.notShared(), it.shared()));
+        onUpdate(Op.RETURN, ReturnSession::read, (session, _) -> session.end(End.ABNORMAL));
         new LentLookups(lending.registry, mirrors, new LoopTurn(loop, lending.services.buffers()))
                 .serve(next);
     }
 
-    private void on(Op op, SessionHandler handler) {
+    /** Returns true until the node has named all its sessions on its current stream. */
+    public boolean isListing() {
+        return listing;
+    }
+
+    /** Returns false if the node is listing, but has named no session since the last call. */
+    public boolean takeListingProgress() {
+        boolean progressed = listProgressed || !listing;
+        listProgressed = false;
+        return progressed;
+    }
+
+    private <T extends SessionFrame> void on(
+            Op op, Function<ByteBuf, T> reader, SessionHandler<? super T> handler) {
         stream()
                 .on(
                         op,
-                        (body, reply) -> {
-                            LentSession session = sessions.get(body.readLong());
+                        reader,
+                        (request, reply) -> {
+                            LentSession session = sessions.get(request.session());
                             if (session == null) {
                                 reply.complete(Adoption.TAKEN);
                             } else {
-                                handler.handle(session, body, reply);
+                                handler.handle(session, request, reply);
                             }
                         });
     }
 
-    private void onUpdate(Op op, BiConsumer<LentSession, ByteBuf> update) {
+    private <T extends SessionFrame> void onUpdate(
+            Op op, Function<ByteBuf, T> reader, BiConsumer<LentSession, T> update) {
         on(
                 op,
-                (session, body, reply) -> {
-                    update.accept(session, body);
+                reader,
+                (session, request, reply) -> {
+                    update.accept(session, request);
                     reply.complete(null);
                 });
     }
 
-    private void open(
-            NodeStream asking, MirrorSource mirrors, SessionRequest request, Reply reply) {
-        var session = new LentSession(this, lending.nextNumber(), request);
+    /**
+     * If the stream closes first, the session stays until the node repeats the request or its list
+     * omits it.
+     */
+    private void open(MirrorSource mirrors, long openNumber, Connect connect, Reply reply) {
+        LentSession repeated = byOpenNumber.get(openNumber);
+        Refusal full =
+                repeated == null && sessions.size() >= SESSIONS_AT_FULL_HEAP
+                        ? lending.services.memory().admit("another connection")
+                        : null;
+        if (full != null) {
+            reply.refuse(full);
+            return;
+        }
+        LentSession session =
+                repeated == null
+                        ? new LentSession(this, lending.nextNumber(), openNumber, connect.on(loop))
+                        : repeated;
+        NodeStream asking = stream();
         session.whenOpened(
                 refusal -> {
                     if (refusal != null) {
-                        reply.complete(refusal);
-                    } else if (asking.isClosed()) {
-                        session.end(End.NORMAL); // The client was never told, so it has no will.
-                    } else {
-                        add(session);
+                        remove(session);
+                        reply.refuse(refusal);
+                    } else if (!asking.isClosed()) {
                         mirrors.flush();
                         reply.send(session.describe());
                     }
                 });
-        lending.registry.open(request, session);
+        if (repeated == null) {
+            add(session);
+            lending.registry.open(session.request(), session);
+        } else {
+            unlisted.remove(session);
+            session.askIfWanted();
+        }
     }
 
-    private void adopt(ByteBuf body, Reply reply) {
-        long number = body.readLong();
-        var adoption = new Adoption(body.readLong(), body.readBoolean());
-        List<AddressFilter> claims = Wire.getList(body, SessionWire::getFilter);
-        List<AddressFilter> groups = Wire.getList(body, SessionWire::getFilter);
+    private void adopt(Adopt request, Reply reply) {
+        listProgressed = true;
+        long number = request.session();
         LentSession known = sessions.get(number);
         LentSession session =
                 known == null
-                        ? new LentSession(this, number, SessionWire.getRequest(body, loop))
+                        ? new LentSession(
+                                this,
+                                number,
+                                LentSession.NO_OPEN_NUMBER,
+                                request.connect().on(loop))
                         : known;
         unlisted.remove(session);
-        groups.forEach(it -> session.groups().keep(it));
+        request.groups().forEach(it -> session.groups().keep(it));
         session.whenOpened(
                 refusal -> {
                     if (refusal == null) {
-                        session.adopted(claims);
+                        session.adopted(request.claims());
                     } else {
                         session.groups().leaveAll();
                         remove(session);
@@ -164,7 +253,10 @@ public final class Borrower {
                 });
         if (known == null) {
             add(session);
-            lending.registry.adopt(session.request(), adoption, session);
+            lending.registry.adopt(
+                    session.request(),
+                    new Adoption(request.incarnation(), request.kept()),
+                    session);
         }
     }
 
@@ -180,17 +272,19 @@ public final class Borrower {
     }
 
     private void endUnlisted() {
-        unlisted.forEach(it -> it.end(End.ABNORMAL));
+        unlisted.forEach(LentSession::lost);
         unlisted = new HashSet<>();
+        byOpenNumber = Map.of();
+        listing = false;
         // Adoptions in progress come first, with their exclusive claims.
         loop.execute(() -> listed.complete(null));
     }
 
     /** Drops a message of QoS 0 if the node does not keep up. Thread-safe. */
-    void sendUnlessCongested(Op op, ByteBuf body) {
+    void sendUnlessCongested(Request request) {
         NodeStream current = stream;
         if (current != null && !current.isCongested()) {
-            current.send(op, body);
+            current.send(request);
         } else {
             lending.registry.counters().droppedQos0.add(1);
         }

@@ -3,6 +3,9 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.link.Encoded;
+import io.mortise.kernel.link.Request;
+import io.mortise.kernel.session.LendingFrames.Unstored;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.netty.buffer.ByteBuf;
@@ -25,7 +28,7 @@ final class Borrowers {
      * @param listed completes when the node's sessions are known
      * @param unstored sends a message that is not stored
      */
-    record Node(CompletableFuture<?> listed, Consumer<ByteBuf> unstored) {}
+    record Node(CompletableFuture<?> listed, Consumer<Request> unstored) {}
 
     private final Set<Node> borrowers = ConcurrentHashMap.newKeySet();
 
@@ -69,7 +72,7 @@ final class Borrowers {
 
     void deliverUnstored(TenantId tenant, ByteBuf single) {
         if (!borrowers.isEmpty()) {
-            ByteBuf body = SessionWire.tenant(tenant).writeBytes(single.duplicate());
+            Encoded body = Encoded.request(new Unstored(tenant, single));
             borrowers.forEach(it -> it.unstored().accept(body));
         }
     }

@@ -15,6 +15,14 @@ interface GroupConsumer {
 
     void resume();
 
+    /**
+     * Reports that the session has no room for a message. Returns true if it must call {@link
+     * #resume} when it has, although it may have refused none.
+     */
+    default boolean saturated() {
+        return false;
+    }
+
     void cancel();
 
     void close();

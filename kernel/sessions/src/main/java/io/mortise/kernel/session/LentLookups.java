@@ -4,20 +4,31 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.append.LoopTurn;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
 import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.mirror.MirrorSource;
+import io.mortise.kernel.session.LookupFrames.FindNewestTable;
+import io.mortise.kernel.session.LookupFrames.FindRetained;
+import io.mortise.kernel.session.LookupFrames.Found;
+import io.mortise.kernel.session.LookupFrames.LoadRetained;
+import io.mortise.kernel.session.LookupFrames.LoadTable;
+import io.mortise.kernel.session.LookupFrames.LoadedRetained;
+import io.mortise.kernel.session.LookupFrames.RetainedPage;
+import io.mortise.kernel.session.LookupFrames.Table;
 import io.mortise.spi.TenantId;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Answers a broker node's requests for retained messages and position tables. Confined to its
@@ -28,63 +39,63 @@ record LentLookups(SessionRegistry registry, MirrorSource mirrors, LoopTurn turn
     private static final int INLINE_BYTES = 16 << 10;
 
     void serve(NodeStream stream) {
-        stream.on(Op.RETAINED_PAGE, this::search);
-        stream.on(Op.RETAINED_LOAD, this::load);
+        stream.on(Op.RETAINED_PAGE, FindRetained::read, this::search);
+        stream.on(Op.RETAINED_LOAD, LoadRetained::read, this::load);
         stream.on(
                 Op.TABLE,
-                (body, reply) ->
+                LoadTable::read,
+                (it, reply) ->
                         reply.sendWhenDone(
                                 registry.tables()
-                                        .load(SessionWire.getTenant(body), body.readLong())
-                                        .thenApplyAsync(this::encode, turn::execute)));
-        stream.on(Op.NEWEST_TABLE, this::newestTable);
+                                        .load(it.tenant(), it.id())
+                                        .thenApplyAsync(this::response, turn::execute)));
+        stream.on(Op.NEWEST_TABLE, FindNewestTable::read, this::newestTable);
     }
 
-    private void search(ByteBuf body, Reply reply) {
+    private void search(FindRetained request, Reply reply) {
         RetainedIndex.Page page =
-                registry.retained()
-                        .matching(
-                                SessionWire.getTenant(body),
-                                SessionWire.getFilter(body),
-                                SessionWire.getTextIfAny(body));
-        ByteBuf response =
-                Wire.putList(
-                        Wire.body().writeLong(page.sequence()),
-                        page.messages(),
-                        (out, it) -> {
-                            it.writeEntry(out);
-                            SessionFields.writeBlob(
-                                    out,
-                                    SysTopics.made(it)
-                                                    || out.readableBytes() + it.sizeBytes()
-                                                            > INLINE_BYTES
-                                            ? null
-                                            : it.bytes);
-                        });
-        if (page.next() != null) {
-            Wire.putText(response, page.next());
+                registry.retained().matching(request.tenant(), request.filter(), request.from());
+        List<Found> found = new ArrayList<>();
+        int room = INLINE_BYTES;
+        for (RetainedMessage it : page.messages()) {
+            byte[] bytes = SysTopics.made(it) || it.sizeBytes() > room ? null : it.bytes;
+            room -= bytes == null ? 0 : bytes.length;
+            found.add(new Found(it, bytes));
         }
-        if (page.messages().isEmpty()) {
+        var response = new RetainedPage(page.sequence(), found, page.next());
+        if (found.isEmpty()) {
             reply.send(response);
         } else {
-            mirrors.afterCommit(() -> reply.send(response)); // The index has uncommitted messages.
+            mirrors.afterCommit(uncommitted(page), () -> reply.send(response));
         }
     }
 
-    private void load(ByteBuf body, Reply reply) {
+    /** Returns the partitions in which messages of a page have yet to be committed. */
+    private Set<PartitionKey> uncommitted(RetainedIndex.Page page) {
+        Set<PartitionKey> partitions = new HashSet<>();
+        for (RetainedMessage it : page.messages()) {
+            Topic topic = registry.services().topics().find(it.partition().topic());
+            Partition log = topic == null ? null : topic.partition(it.partition().index());
+            if (log != null && it.offset() >= log.highWatermark()) {
+                partitions.add(it.partition());
+            }
+        }
+        return partitions;
+    }
+
+    private void load(LoadRetained request, Reply reply) {
         List<Optional<RetainedMessage>> wanted =
-                Wire.getList(body, in -> find(RetainedMessage.readEntry(in)));
+                request.entries().stream().map(this::find).toList();
         RetainedCache.Callback respond =
                 loaded -> {
                     Iterator<byte @Nullable []> bytes = loaded.iterator();
-                    ByteBuf response = Wire.body();
+                    List<byte @Nullable []> response = new ArrayList<>();
                     for (int i = 0;
                             i < wanted.size() && (wanted.get(i).isEmpty() || bytes.hasNext());
                             i++) {
-                        SessionFields.writeBlob(
-                                response, wanted.get(i).isEmpty() ? null : bytes.next());
+                        response.add(wanted.get(i).isEmpty() ? null : bytes.next());
                     }
-                    reply.send(response);
+                    reply.send(new LoadedRetained(response));
                 };
         List<RetainedMessage> found = wanted.stream().flatMap(Optional::stream).toList();
         if (found.stream().allMatch(SysTopics::made)) { // A later update must not overtake these.
@@ -103,10 +114,10 @@ record LentLookups(SessionRegistry registry, MirrorSource mirrors, LoopTurn turn
     /**
      * Loading the node's table makes it the newest after a failover, so that no sweep deletes it.
      */
-    private void newestTable(ByteBuf body, Reply reply) {
-        TenantId tenant = SessionWire.getTenant(body);
-        long known = body.readLong();
-        int stored = body.readInt();
+    private void newestTable(FindNewestTable request, Reply reply) {
+        TenantId tenant = request.tenant();
+        long known = request.knownId();
+        int stored = request.stored();
         PositionTables tables = registry.tables();
         reply.sendWhenDone(
                 tables.load(tenant, Math.max(known, tables.newest(tenant).id()))
@@ -114,19 +125,19 @@ record LentLookups(SessionRegistry registry, MirrorSource mirrors, LoopTurn turn
                                 _ -> {
                                     PositionTable newest = tables.newest(tenant);
                                     if (newest.id() != known) {
-                                        return encode(newest);
+                                        return response(newest);
                                     }
                                     if (stored >= 0) {
                                         tables.outdated(tenant, newest, stored, true);
                                     }
-                                    return Unpooled.EMPTY_BUFFER;
+                                    return new Table(null);
                                 },
                                 turn::execute));
     }
 
     /** A node must know all topics of a table, or its sessions would skip their first messages. */
-    private ByteBuf encode(PositionTable table) {
+    private Table response(PositionTable table) {
         mirrors.flush();
-        return Wire.body().writeLong(table.id()).writeBytes(table.encode());
+        return new Table(table);
     }
 }

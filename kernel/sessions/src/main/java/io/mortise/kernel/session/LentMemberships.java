@@ -9,10 +9,13 @@ import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.RecordCopy;
 import io.mortise.kernel.delivery.message.RecordView;
 import io.mortise.kernel.link.NodeStream;
-import io.mortise.kernel.link.NodeStream.Reply;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
-import io.mortise.kernel.session.SessionWire.GroupCommand;
+import io.mortise.kernel.link.Reply;
+import io.mortise.kernel.session.GroupFrames.Command;
+import io.mortise.kernel.session.GroupFrames.GroupCommand;
+import io.mortise.kernel.session.GroupFrames.Join;
+import io.mortise.kernel.session.GroupFrames.Lost;
+import io.mortise.kernel.session.GroupFrames.Offer;
+import io.mortise.kernel.session.GroupFrames.OfferUnstored;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
@@ -58,24 +61,18 @@ final class LentMemberships {
         joined.computeIfAbsent(filter, _ -> groups().keep(session.principal().tenant(), filter));
     }
 
-    void join(ByteBuf body, Reply reply) {
-        var member =
-                new Member(
-                        body.readInt(),
-                        SessionWire.getFilter(body),
-                        ShareStrategy.valueOf(Wire.getText(body)),
-                        reply);
+    void join(Join request, Reply reply) {
+        var member = new Member(request.member(), request.filter(), request.strategy(), reply);
         members.put(member.id, member);
         keep(member.filter);
         groups().join(member.filter, member);
     }
 
     /** Commands for a consumer of an earlier stream have no effect. */
-    void command(ByteBuf body, Reply reply) {
-        Member member = members.get(body.readInt());
-        GroupCommand command = SessionWire.getCommand(body);
+    void command(Command request, Reply reply) {
+        Member member = members.get(request.member());
         if (member != null && member.consumer != null) {
-            member.handle(member.consumer, command, body.readLong(), reply);
+            member.handle(member.consumer, request.command(), request.value(), reply);
         } else {
             if (member != null) {
                 member.close(); // Only leaving is possible before the join has completed.
@@ -238,17 +235,13 @@ final class LentMemberships {
             }
             RecordCopy copy = record.copy();
             credit -= copy.sizeBytes();
-            stream.send(Op.GROUP_DELIVERY, copy.write(partition.write(body().writeLong(tag))));
+            stream.send(new Offer(session.number(), id, tag, partition, copy));
             return true;
-        }
-
-        private ByteBuf body() {
-            return session.body().writeInt(id);
         }
 
         @Override
         public void deliverUnstored(ByteBuf single) {
-            borrower.sendUnlessCongested(Op.GROUP_UNSTORED, body().writeBytes(single.duplicate()));
+            borrower.sendUnlessCongested(new OfferUnstored(session.number(), id, single));
         }
 
         @Override
@@ -259,7 +252,7 @@ final class LentMemberships {
         /** The node ignores this until its join is answered. */
         @Override
         public void lost() {
-            stream.send(Op.GROUP_CLOSED, body());
+            stream.send(new Lost(session.number(), id));
         }
     }
 }

@@ -6,10 +6,25 @@ package io.mortise.kernel.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.link.NodeStream.Reply;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.link.Body;
+import io.mortise.kernel.link.Encoded;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Reply;
 import io.mortise.kernel.mirror.MirrorSource;
+import io.mortise.kernel.session.LendingFrames.ConfirmOpen;
+import io.mortise.kernel.session.LendingFrames.EndSession;
+import io.mortise.kernel.session.LendingFrames.Inspect;
+import io.mortise.kernel.session.LendingFrames.Inspected;
+import io.mortise.kernel.session.LendingFrames.NumberedOpen;
+import io.mortise.kernel.session.LendingFrames.OpenConfirmed;
+import io.mortise.kernel.session.LendingFrames.Opened;
+import io.mortise.kernel.session.SessionFrames.Change;
+import io.mortise.kernel.session.SessionFrames.Claimed;
+import io.mortise.kernel.session.SessionFrames.Event;
+import io.mortise.kernel.session.SessionFrames.Numbered;
+import io.mortise.kernel.session.SessionFrames.Publish;
+import io.mortise.kernel.session.SessionFrames.Release;
+import io.mortise.kernel.session.SessionFrames.Released;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
@@ -19,7 +34,6 @@ import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.security.Principal;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +42,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -35,26 +50,38 @@ import java.util.function.Function;
  * Confined to its {@link Borrower}'s event loop.
  */
 final class LentSession implements SessionHolder, SessionRequester, SessionBackend.Client {
+    static final long NO_OPEN_NUMBER = 0;
+
     private final Borrower borrower;
     private final long number;
+    private final long openNumber;
     private final SessionRequest request;
 
     /** Null once the claim is granted or refused. */
     private @Nullable List<Journal.Confirmation> onOpened = new ArrayList<>(1);
 
     private @Nullable LocalBackend backend;
-    private @Nullable SessionPublisher publisher;
+    private @Nullable Consumer<Boolean> onConfirmed;
+    private @Nullable LocalPublisher publisher;
+    private @Nullable AppliedChanges applied;
+    private @Nullable UncommittedPublishes uncommitted;
     private @Nullable LentMemberships groups;
     private @Nullable Set<AddressFilter> claims;
     private @Nullable Runnable onPublished;
     private long incarnation;
     private int pendingPublishes;
     private boolean present;
+
+    /** True once the node may have told the client that it is connected. */
+    private boolean announced;
+
     private boolean namesOrigin;
     private boolean takenOver;
     private boolean ended;
 
-    LentSession(Borrower borrower, long number, SessionRequest request) {
+    /** {@code openNumber} is that of a {@link NumberedOpen}, or {@link #NO_OPEN_NUMBER}. */
+    LentSession(Borrower borrower, long number, long openNumber, SessionRequest request) {
+        this.openNumber = openNumber;
         this.borrower = borrower;
         this.number = number;
         this.request = request;
@@ -62,6 +89,14 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
 
     long number() {
         return number;
+    }
+
+    boolean hasOpenNumber() {
+        return openNumber != NO_OPEN_NUMBER;
+    }
+
+    long openNumber() {
+        return openNumber;
     }
 
     SessionRequest request() {
@@ -79,11 +114,6 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
         return groups;
     }
 
-    /** Returns the beginning of a request about this session. */
-    ByteBuf body() {
-        return Wire.body().writeLong(number);
-    }
-
     private <T extends @Nullable Object> T withStored(Function<@Nullable StoredSession, T> reader) {
         return borrower.lending().registry.log().withPinned(backend().journal().key(), reader);
     }
@@ -95,6 +125,40 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
             onOpened.add(then);
         } else {
             then.completed(backend == null ? SessionOpening.Adoption.TAKEN : null);
+        }
+    }
+
+    @Override
+    public void confirm(Consumer<Boolean> wanted) {
+        request.loop()
+                .execute(
+                        () -> {
+                            onConfirmed = wanted;
+                            askIfWanted();
+                        });
+    }
+
+    /** Asks the node if a claim waits for that. Called again when the node repeats its request. */
+    void askIfWanted() {
+        if (ended || !hasOpenNumber()) {
+            confirmed(!ended);
+        } else if (onConfirmed != null) {
+            borrower.stream()
+                    .call(
+                            new ConfirmOpen(openNumber),
+                            (body, refusal) -> {
+                                if (refusal == null) {
+                                    confirmed(OpenConfirmed.read(body).wanted());
+                                }
+                            });
+        }
+    }
+
+    private void confirmed(boolean wanted) {
+        Consumer<Boolean> then = onConfirmed;
+        onConfirmed = null;
+        if (then != null) {
+            then.accept(wanted);
         }
     }
 
@@ -127,14 +191,21 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
     }
 
     /** Returns the response to the request that opened the session. */
-    ByteBuf describe() {
-        ByteBuf out = body().writeBoolean(keepsPosition()).writeLong(incarnation);
+    Body describe() {
+        announced = true;
         return withStored(
-                stored -> present && stored != null ? SessionWire.putState(out, stored) : out);
+                stored ->
+                        Encoded.response(
+                                new Opened(
+                                        number,
+                                        keepsPosition(),
+                                        incarnation,
+                                        present ? stored : null)));
     }
 
     /** Called when the node has named the session on a new stream. It joins its groups again. */
     void adopted(List<AddressFilter> held) {
+        announced = true;
         held.forEach(this::retain);
         keepClaims(Set.copyOf(held));
         closeConsumers();
@@ -167,11 +238,32 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
         // The broker node limits its unanswered publishes.
     }
 
-    void publish(ByteBuf body, Reply reply) {
-        int flags = body.readByte();
-        int identifier = body.readUnsignedShort();
-        Message message = SessionWire.getMessage(body);
-        namesOrigin = (flags & SessionWire.NAMES_ORIGIN) != 0;
+    void applyOnce(Numbered request, Reply reply) {
+        if (applied == null) {
+            applied = new AppliedChanges();
+        }
+        Reply first = applied.admit(request, reply);
+        if (first != null) {
+            apply(request.change(), first);
+        }
+    }
+
+    void answeredBelow(long changeNumber) {
+        if (applied != null) {
+            applied.forgetBelow(changeNumber);
+        }
+    }
+
+    void apply(Change change, Reply reply) {
+        switch (change) {
+            case Publish publish -> publish(publish, reply);
+            case Release release -> releaseIdentifier(release.identifier(), reply);
+            case Event event -> backend().append(event.event(), reply::complete);
+        }
+    }
+
+    private void publish(Publish publish, Reply reply) {
+        namesOrigin = publish.namesOrigin();
         pendingPublishes++;
         PublishCallback answer =
                 refusal -> {
@@ -179,33 +271,53 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
                     pendingPublishes--;
                     checkPublished();
                 };
-        SessionPublisher to = requireNonNull(publisher);
-        if (identifier != 0) {
-            to.publishExactlyOnce(identifier, message, answer);
-        } else if ((flags & SessionWire.AUTHORIZED) != 0) {
-            to.publishAuthorized(message, answer);
+        LocalPublisher to = requireNonNull(publisher);
+        Message message = publish.message();
+        if (publish.identifier() != 0) {
+            to.publishExactlyOnce(publish.identifier(), message, answer);
         } else {
-            to.publish(message, answer);
+            to.publish(
+                    message,
+                    publish.authorized(),
+                    answer,
+                    message.qos() == 0 ? uncommitted() : null);
         }
     }
 
-    void releaseIdentifier(ByteBuf body, Reply reply) {
+    private UncommittedPublishes uncommitted() {
+        if (uncommitted == null) {
+            uncommitted = new UncommittedPublishes();
+        }
+        return uncommitted;
+    }
+
+    private void releaseIdentifier(int identifier, Reply reply) {
         requireNonNull(publisher)
                 .release(
-                        body.readUnsignedShort(),
+                        identifier,
                         (known, refusal) -> {
                             if (refusal == null) {
-                                reply.send(Wire.body().writeBoolean(known));
+                                reply.send(new Released(known));
                             } else {
                                 reply.complete(refusal);
                             }
                         });
     }
 
-    /** Claims filters, and responds once the node's mirrors show all earlier publishes. */
-    void barrier(MirrorSource mirrors, ByteBuf body, Reply reply) {
-        List<AddressFilter> wanted = Wire.getList(body, SessionWire::getFilter);
-        Runnable respond = () -> mirrors.afterCommit(() -> reply.send(claim(wanted)));
+    /**
+     * Claims filters, and responds once the node's mirrors show the session's earlier publishes.
+     */
+    void barrier(MirrorSource mirrors, List<AddressFilter> wanted, Reply reply) {
+        NodeStream asking = borrower.stream();
+        Runnable respond =
+                () ->
+                        mirrors.afterCommit(
+                                uncommitted == null ? List.of() : uncommitted.partitions(),
+                                () -> {
+                                    if (!asking.isClosed()) {
+                                        reply.send(claim(wanted));
+                                    }
+                                });
         onPublished =
                 wanted.isEmpty()
                         ? respond
@@ -234,21 +346,19 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
         return claims;
     }
 
-    private ByteBuf claim(List<AddressFilter> filters) {
-        ByteBuf results = Wire.body();
+    private Claimed claim(List<AddressFilter> filters) {
+        List<@Nullable Refusal> results = new ArrayList<>();
         for (AddressFilter filter : filters) {
             Refusal refusal =
                     ended
                             ? SessionOpening.Adoption.TAKEN
                             : claims().contains(filter) ? null : backend().claim(filter);
-            results.writeBoolean(refusal == null);
+            results.add(refusal);
             if (refusal == null) {
                 claims().add(filter);
-            } else {
-                Wire.putRefusal(results, refusal);
             }
         }
-        return results;
+        return new Claimed(results);
     }
 
     private void retain(AddressFilter filter) {
@@ -279,12 +389,8 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
     @Override
     public CompletableFuture<@Nullable StoredSession> snapshot() {
         return borrower.stream()
-                .call(Op.INSPECT, body())
-                .handle(
-                        (state, failure) ->
-                                failure == null && state.isReadable()
-                                        ? SessionWire.getState(state)
-                                        : null);
+                .call(new Inspect(number))
+                .handle((body, failure) -> failure == null ? Inspected.read(body).state() : null);
     }
 
     /** The registry repeats the call while it waits, so the request may be lost with its stream. */
@@ -295,7 +401,7 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
             borrower.lending().registry.counters().takenOver.add(1);
         }
         if (!borrower.stream().isCongested() || !takenOver) {
-            borrower.stream().send(Op.END, Wire.putRefusal(body(), reason));
+            borrower.stream().send(new EndSession(number, reason));
         }
     }
 
@@ -304,6 +410,11 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
             groups.closeConsumers(
                     withStored(stored -> stored == null ? List.of() : stored.takenOver()));
         }
+    }
+
+    /** Ends a session that its node does not have. A client that never had it has no will. */
+    void lost() {
+        end(announced ? End.ABNORMAL : End.NORMAL);
     }
 
     /**
@@ -316,6 +427,7 @@ final class LentSession implements SessionHolder, SessionRequester, SessionBacke
         }
         ended = true;
         borrower.remove(this);
+        confirmed(false);
         whenOpened(
                 refusal -> {
                     if (refusal == null) {

@@ -62,7 +62,7 @@ final class LocalBackend implements SessionBackend, Journal.Store {
     }
 
     @Override
-    public SessionPublisher publisher(SessionBackend.Client client) {
+    public LocalPublisher publisher(SessionBackend.Client client) {
         return new LocalPublisher(registry, context, journal, resumed, client);
     }
 

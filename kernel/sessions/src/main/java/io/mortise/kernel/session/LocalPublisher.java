@@ -4,6 +4,7 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.append.PublishSequence;
+import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.feed.ClientSubscriber;
 import io.mortise.kernel.delivery.loop.ClientPublisher;
 import io.mortise.kernel.delivery.loop.LoopContext;
@@ -48,6 +49,17 @@ final class LocalPublisher implements SessionPublisher {
     @Override
     public void publishAuthorized(Message message, PublishCallback callback) {
         publisher.publishAuthorized(message, callback);
+    }
+
+    /**
+     * See {@link ClientPublisher#publish(Message, boolean, PublishCallback, SequencedListener)}.
+     */
+    void publish(
+            Message message,
+            boolean authorized,
+            PublishCallback callback,
+            @Nullable SequencedListener listener) {
+        publisher.publish(message, authorized, callback, listener);
     }
 
     @Override

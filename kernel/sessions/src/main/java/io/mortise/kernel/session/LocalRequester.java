@@ -10,10 +10,14 @@ import io.mortise.spi.broker.Sessions.SessionRequest;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
 /** Opens a session for a connection of this node. */
 final class LocalRequester implements SessionRequester {
     private final SessionHost host;
     private final SessionRequest request;
+    private final BooleanSupplier gone;
     private final Receiver receiver;
     private final Sessions.OpenCallback callback;
     private @Nullable OnlineSession session;
@@ -21,12 +25,19 @@ final class LocalRequester implements SessionRequester {
     LocalRequester(
             SessionHost host,
             SessionRequest request,
+            BooleanSupplier gone,
             Receiver receiver,
             Sessions.OpenCallback callback) {
+        this.gone = gone;
         this.host = host;
         this.request = request;
         this.receiver = receiver;
         this.callback = callback;
+    }
+
+    @Override
+    public void confirm(Consumer<Boolean> wanted) {
+        wanted.accept(!gone.getAsBoolean());
     }
 
     @Override

@@ -450,6 +450,7 @@ final class OnlineSession
     public void flush() {
         if (!closed) {
             receiver.flush();
+            shared.delivered();
         }
     }
 

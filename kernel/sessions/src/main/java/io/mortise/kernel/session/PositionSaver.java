@@ -97,17 +97,27 @@ final class PositionSaver {
         }
     }
 
+    /** Requests a save for every acknowledgement, because it may be the last for a long time. */
     void acknowledged() {
         checkIdle();
-        if (journal.kept() && clock.nanoTime() - savedAtNanos > EVERY_NANOS && !awaitsSave) {
-            awaitsSave = true;
-            host.whenSaveIsDue(session.context().turn, this::savePeriodically);
+        if (journal.kept() && !awaitsSave) {
+            requestSave(clock.nanoTime() - savedAtNanos > EVERY_NANOS);
         }
+    }
+
+    private void requestSave(boolean overdue) {
+        awaitsSave = true;
+        host.whenSaveIsDue(session.context().turn, this::savePeriodically, overdue);
     }
 
     private void savePeriodically() {
         awaitsSave = false;
-        if (!session.closed() && !repeatsSearch()) {
+        if (session.closed()) {
+            return;
+        }
+        if (repeatsSearch()) {
+            requestSave(false);
+        } else {
             savedAtNanos = clock.nanoTime();
             save(false);
         }
@@ -178,8 +188,7 @@ final class PositionSaver {
     private boolean repeatsSearch() {
         return matched != null
                 && places.partitionsBehind() > ResumeThrottle.FREE_PARTITIONS
-                && (clock.nanoTime() - savedAtNanos < EVERY_NANOS
-                        || session.context().delivery.services().memory().isFull());
+                && (clock.nanoTime() - savedAtNanos < EVERY_NANOS || host.isFull());
     }
 
     /** Keeps the saved table, and adds positions only where messages have matched. */

@@ -5,12 +5,10 @@ package io.mortise.kernel.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.session.SessionFrames.Unclaim;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.AddressFilter;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,10 +51,9 @@ final class RemoteClaims {
         filters.forEach(this::reference);
     }
 
-    void answered(List<AddressFilter> filters, ByteBuf results) {
-        for (int i = 0; results.isReadable(); i++) {
-            requireNonNull(claims.get(filters.get(i))).refusal =
-                    results.readBoolean() ? null : Wire.getRefusal(results);
+    void answered(List<AddressFilter> filters, List<@Nullable Refusal> refusals) {
+        for (int i = 0; i < refusals.size(); i++) {
+            requireNonNull(claims.get(filters.get(i))).refusal = refusals.get(i);
         }
     }
 
@@ -77,7 +74,7 @@ final class RemoteClaims {
         Claim claim = requireNonNull(claims.get(filter));
         if (--claim.references == 0) {
             claims.remove(filter);
-            requests.send(Op.UNCLAIM, SessionWire.putFilter(requests.body(), filter));
+            requests.send(new Unclaim(requests.session(), filter));
         }
     }
 

@@ -4,19 +4,22 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.delivery.message.PartitionKey;
-import io.mortise.kernel.delivery.message.RecordCopy;
+import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.delivery.message.RecordView;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
-import io.mortise.kernel.session.SessionWire.GroupCommand;
+import io.mortise.kernel.session.GroupFrames.Command;
+import io.mortise.kernel.session.GroupFrames.GroupCommand;
+import io.mortise.kernel.session.GroupFrames.Join;
+import io.mortise.kernel.session.GroupFrames.Left;
+import io.mortise.kernel.session.GroupFrames.Lost;
+import io.mortise.kernel.session.GroupFrames.Offer;
+import io.mortise.kernel.session.GroupFrames.OfferUnstored;
+import io.mortise.kernel.session.GroupFrames.ToMember;
 import io.mortise.spi.Registration;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.ResourceType;
-import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -24,11 +27,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** A session's shared subscriptions on a broker node; see {@link LentMemberships}. */
 final class RemoteGroups implements SessionGroups {
-    private record Offered(long tag, PartitionKey partition, RecordCopy copy) {}
+    /**
+     * How long a member may have no room before its messages go back to the group. Returning them
+     * at once would cost a round trip for each message of a busy member.
+     */
+    private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private enum Flow {
+        OPEN,
+        /** The credit is withdrawn, but messages may still be on their way. */
+        PAUSING,
+        PAUSED
+    }
 
     private final SessionRequests requests;
     private final DeliveryServices services;
@@ -47,9 +62,7 @@ final class RemoteGroups implements SessionGroups {
         memberships.put(membership.id, membership);
         filters.add(filter);
         requests.call(
-                Op.GROUP_JOIN,
-                Wire.putText(
-                        SessionWire.putFilter(membership.body(), filter), member.strategy().name()),
+                new Join(requests.session(), membership.id, filter, member.strategy()),
                 (_, refusal) -> {
                     membership.joined = true;
                     if (refusal != null) {
@@ -69,7 +82,7 @@ final class RemoteGroups implements SessionGroups {
     @Override
     public void left(TenantId tenant, AddressFilter filter) {
         filters.remove(filter);
-        requests.send(Op.GROUP_LEFT, SessionWire.putFilter(requests.body(), filter));
+        requests.send(new Left(requests.session(), filter));
     }
 
     /** Returns the groups that the session has joined and not left. */
@@ -77,20 +90,18 @@ final class RemoteGroups implements SessionGroups {
         return List.copyOf(filters);
     }
 
-    void received(Op op, ByteBuf body) {
-        Membership membership = memberships.get(body.readInt());
+    void received(ToMember frame) {
+        Membership membership = memberships.get(frame.member());
         if (membership == null) {
             return;
         }
-        switch (op) {
-            case GROUP_DELIVERY -> {
-                membership.offered.add(
-                        new Offered(
-                                body.readLong(), PartitionKey.read(body), RecordCopy.read(body)));
-                membership.resume();
+        switch (frame) {
+            case Offer offer -> {
+                membership.offered.add(offer);
+                membership.schedule();
             }
-            case GROUP_UNSTORED -> membership.member.deliverUnstored(body);
-            default -> membership.lost();
+            case OfferUnstored offer -> membership.member.deliverUnstored(offer.single());
+            case Lost _ -> membership.lost();
         }
     }
 
@@ -103,10 +114,18 @@ final class RemoteGroups implements SessionGroups {
         private final int id;
         private final SessionGroups.Joining member;
         private final Predicate<RecordView> accepts;
-        private final ArrayDeque<Offered> offered = new ArrayDeque<>(0);
+        private final ArrayDeque<Offer> offered = new ArrayDeque<>(0);
         private final RecordView view = new RecordView();
         private long sizeLimit = Long.MAX_VALUE;
+        private Flow flow = Flow.OPEN;
         private int usedBytes;
+
+        /** The number of offers at the head of the queue that the session has had no room for. */
+        private int delayed;
+
+        private boolean hasRoom = true;
+        private boolean resumed;
+        private boolean watching;
         private boolean joined;
         private boolean cancelled;
         private boolean scheduled;
@@ -117,15 +136,9 @@ final class RemoteGroups implements SessionGroups {
             this.accepts = member.acceptance();
         }
 
-        ByteBuf body() {
-            return requests.body().writeInt(id);
-        }
-
         private void command(GroupCommand command, long value, Runnable then) {
             requests.call(
-                    Op.GROUP_COMMAND,
-                    SessionWire.putCommand(body(), command).writeLong(value),
-                    (_, _) -> then.run());
+                    new Command(requests.session(), id, command, value), (_, _) -> then.run());
         }
 
         private void command(GroupCommand command, long value) {
@@ -134,38 +147,101 @@ final class RemoteGroups implements SessionGroups {
 
         @Override
         public void resume() {
+            hasRoom = true;
+            resumed = true;
+            schedule();
+        }
+
+        @Override
+        public boolean saturated() {
+            hasRoom = false;
+            if (!watching && flow == Flow.OPEN) {
+                watching = true;
+                resumed = false;
+                var turn = new LoopTurn(member.request().loop(), services.buffers());
+                services.scheduler().schedule(() -> turn.execute(this::checkStall), STALL_NANOS);
+            }
+            return true;
+        }
+
+        private void checkStall() {
+            watching = false;
+            if (hasRoom || cancelled || !memberships.containsKey(id)) {
+                return;
+            }
+            if (resumed || !joined) {
+                saturated();
+            } else {
+                pause();
+            }
+        }
+
+        /**
+         * Withdraws the credit and returns the offers. No offer is delivered until the response, so
+         * that none overtakes a returned one.
+         */
+        private void pause() {
+            flow = Flow.PAUSING;
+            command(
+                    GroupCommand.CREDIT,
+                    -LentMemberships.CREDIT_BYTES,
+                    () -> {
+                        flow = Flow.PAUSED;
+                        deliver();
+                    });
+            deliver();
+        }
+
+        private void schedule() {
             if (!scheduled) {
                 scheduled = true;
-                member.request().loop().execute(this::deliver);
+                member.request()
+                        .loop()
+                        .execute(
+                                () -> {
+                                    scheduled = false;
+                                    deliver();
+                                });
             }
         }
 
         private void deliver() {
-            scheduled = false;
-            for (Offered next = offered.peek();
+            for (Offer next = offered.peek();
                     next != null && deliver(next);
                     next = offered.peek()) {
-                usedBytes += next.copy.sizeBytes();
+                usedBytes += next.copy().sizeBytes();
                 offered.poll();
+                delayed--;
+            }
+            delayed = offered.size();
+            if (delayed > 0) {
+                saturated();
             }
             view.clear();
             member.flush();
-            if (usedBytes >= LentMemberships.CREDIT_BYTES / 4) {
+            if (flow == Flow.PAUSED && hasRoom) {
+                flow = Flow.OPEN;
+                usedBytes += LentMemberships.CREDIT_BYTES;
+            }
+            if (flow == Flow.OPEN && usedBytes >= LentMemberships.CREDIT_BYTES / 4) {
                 command(GroupCommand.CREDIT, usedBytes);
                 usedBytes = 0;
             }
         }
 
-        private boolean deliver(Offered message) {
-            view.load(message.copy, services.clock().wallMillis());
-            if (!cancelled && accepts.test(view)) {
-                return member.deliver(view, message.partition, message.tag);
+        /** Returns false if the offer must wait for room. */
+        private boolean deliver(Offer offer) {
+            view.load(offer.copy(), services.clock().wallMillis());
+            // Only the queue discards an expired message, so that no clock of a broker node does.
+            boolean wanted = !cancelled && flow == Flow.OPEN && !(delayed > 0 && view.expired());
+            if (wanted && accepts.test(view)) {
+                return member.deliver(view, offer.partition(), offer.tag());
             }
-            if (!cancelled && mayRead()) { // Only this node knows what is too large for its client.
+            if (wanted && mayRead()) { // Only this node knows what is too large for its client.
                 sizeLimit = Math.min(sizeLimit, SessionWire.sizeOf(view));
                 command(GroupCommand.LIMIT_SIZE, sizeLimit);
             }
-            release(message.tag);
+            release(offer.tag());
             return true;
         }
 
@@ -206,7 +282,7 @@ final class RemoteGroups implements SessionGroups {
         public void cancel() {
             cancelled = true;
             command(GroupCommand.CANCEL, 0);
-            resume();
+            schedule();
         }
 
         @Override

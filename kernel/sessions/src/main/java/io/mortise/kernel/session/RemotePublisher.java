@@ -7,14 +7,19 @@ import io.mortise.kernel.delivery.append.PublishSequence;
 import io.mortise.kernel.delivery.feed.ClientSubscriber;
 import io.mortise.kernel.delivery.loop.ClientPublisher;
 import io.mortise.kernel.delivery.loop.LoopContext;
-import io.mortise.kernel.link.Op;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.delivery.message.PartitionKey;
+import io.mortise.kernel.delivery.publish.Publisher;
+import io.mortise.kernel.session.SessionFrames.Barrier;
+import io.mortise.kernel.session.SessionFrames.Claimed;
+import io.mortise.kernel.session.SessionFrames.Publish;
+import io.mortise.kernel.session.SessionFrames.Release;
+import io.mortise.kernel.session.SessionFrames.Released;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Session.ReleaseCallback;
 import io.mortise.spi.broker.Subscription;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,7 @@ import java.util.List;
  * them. After a failover, those of QoS 1 may be stored twice, and those of QoS 0 are not repeated.
  */
 final class RemotePublisher implements SessionPublisher {
+    private final TenantId tenant;
     private final LoopContext context;
     private final SessionRequests requests;
     private final RemoteClaims claims;
@@ -46,6 +52,7 @@ final class RemotePublisher implements SessionPublisher {
             SessionRequests requests,
             RemoteClaims claims,
             SessionBackend.Client client) {
+        this.tenant = client.principal().tenant();
         this.context = context;
         this.requests = requests;
         this.claims = claims;
@@ -77,18 +84,21 @@ final class RemotePublisher implements SessionPublisher {
     }
 
     private void send(
-            int flags, int identifier, Message message, @Nullable PublishCallback callback) {
+            boolean authorized,
+            int identifier,
+            Message message,
+            @Nullable PublishCallback callback) {
         inOrder(
                 () -> {
                     if (mayBeOverwritten(identifier, message)) {
                         sequence().hold();
                         requests.whenIdle(
                                 () -> {
-                                    transmit(flags, identifier, message, callback);
+                                    transmit(authorized, identifier, message, callback);
                                     sequence().release();
                                 });
                     } else {
-                        transmit(flags, identifier, message, callback);
+                        transmit(authorized, identifier, message, callback);
                     }
                 });
     }
@@ -106,16 +116,19 @@ final class RemotePublisher implements SessionPublisher {
     }
 
     private void transmit(
-            int flags, int identifier, Message message, @Nullable PublishCallback callback) {
+            boolean authorized,
+            int identifier,
+            Message message,
+            @Nullable PublishCallback callback) {
         int retained = message.retained() && isStoredAgain(identifier, message) ? 1 : 0;
         repeatableRetained += retained;
-        ByteBuf body =
-                requests.body(message.address().bytes().length + message.payload().readableBytes());
-        body.writeByte(flow.origin() == null ? flags : flags | SessionWire.NAMES_ORIGIN)
-                .writeShort(identifier);
+        PartitionKey partition =
+                Publisher.expectedPartition(
+                        context.delivery.services().topics(), tenant, message.address());
         requests.call(
-                Op.PUBLISH,
-                SessionWire.putMessage(body, message),
+                new Publish(
+                        requests.session(), flow.origin() != null, authorized, identifier, message),
+                partition == null ? tenant : partition,
                 message.qos() > 0,
                 (_, refusal) -> {
                     repeatableRetained -= retained;
@@ -123,23 +136,24 @@ final class RemotePublisher implements SessionPublisher {
                         callback.completed(refusal);
                     }
                 });
+        message.payload().release();
     }
 
     @Override
     public void publish(Message message, @Nullable PublishCallback callback) {
-        send(0, 0, message, callback);
+        send(false, 0, message, callback);
     }
 
     @Override
     public void publishAuthorized(Message message, PublishCallback callback) {
-        send(SessionWire.AUTHORIZED, 0, message, callback);
+        send(true, 0, message, callback);
     }
 
     @Override
     public void publishExactlyOnce(int identifier, Message message, PublishCallback callback) {
         unreleased.set(identifier);
         send(
-                0,
+                false,
                 identifier,
                 message,
                 refusal -> {
@@ -157,12 +171,11 @@ final class RemotePublisher implements SessionPublisher {
         inOrder(
                 () ->
                         requests.call(
-                                Op.RELEASE_ID,
-                                requests.body().writeShort(identifier),
+                                new Release(requests.session(), identifier),
                                 (body, refusal) ->
                                         callback.completed(
                                                 refusal != null
-                                                        || body.readBoolean()
+                                                        || Released.read(body).known()
                                                         || requests.interruptions() != before,
                                                 refusal)));
     }
@@ -199,10 +212,9 @@ final class RemotePublisher implements SessionPublisher {
                                     .toList();
                     claims.reserve(exclusive);
                     requests.call(
-                            Op.BARRIER,
-                            Wire.putList(requests.body(), exclusive, SessionWire::putFilter),
+                            new Barrier(requests.session(), exclusive),
                             (body, _) -> {
-                                claims.answered(exclusive, body);
+                                claims.answered(exclusive, Claimed.read(body).refusals());
                                 context.delivery
                                         .runner()
                                         .afterOffering(

@@ -4,24 +4,41 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.append.LoopTurn;
-import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Uplink;
-import io.mortise.kernel.link.Wire;
+import io.mortise.kernel.routing.TopicSelection;
+import io.mortise.kernel.session.LookupFrames.FindRetained;
+import io.mortise.kernel.session.LookupFrames.Found;
+import io.mortise.kernel.session.LookupFrames.LoadRetained;
+import io.mortise.kernel.session.LookupFrames.LoadedRetained;
+import io.mortise.kernel.session.LookupFrames.RetainedPage;
 import io.mortise.kernel.session.StoredSession.RetainedPlace;
+import io.mortise.kernel.state.StateLog;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.AddressFilter;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** The active node's retained messages, as a broker node reads them. */
-record RemoteRetained(Uplink.Lane pages, Uplink.Lane loads) implements RetainedMessages {
-    RemoteRetained(Uplink uplink) {
-        this(uplink.lane(128), uplink.lane(8));
+final class RemoteRetained implements RetainedMessages {
+    private static final int MAX_PAGES = 256;
+
+    /** A page waits for the commit of its messages, so the topics share the room for requests. */
+    private final SharedWindow window = new SharedWindow(MAX_PAGES);
+
+    private final Uplink.Lane pages;
+    private final Uplink.Lane loads;
+    private final LongSupplier term;
+
+    /** {@code term} returns that of the current stream's active node. */
+    RemoteRetained(Uplink uplink, LongSupplier term) {
+        this.pages = uplink.lane(MAX_PAGES);
+        this.loads = uplink.lane(8);
+        this.term = term;
     }
 
     @Override
@@ -31,30 +48,29 @@ record RemoteRetained(Uplink.Lane pages, Uplink.Lane loads) implements RetainedM
             @Nullable String from,
             LoopTurn turn,
             Consumer<RetainedIndex.Page> later) {
-        ByteBuf request = SessionWire.putFilter(SessionWire.tenant(tenant), filter);
-        pages.call(
-                Op.RETAINED_PAGE,
-                from == null ? request : Wire.putText(request, from),
+        String topic = StateLog.key(tenant, TopicSelection.firstLevel(filter));
+        NodeStream.Callback answered =
                 (body, refusal) -> {
-                    if (refusal
-                            == null) { // Otherwise this node is cut off, and closes its sessions.
-                        turn.execute(() -> later.accept(readPage(body)));
+                    window.release(topic, 1);
+                    // With a refusal, this node is cut off and closes its sessions.
+                    if (refusal == null) {
+                        long answeredIn = term.getAsLong();
+                        turn.execute(
+                                () -> later.accept(toPage(RetainedPage.read(body), answeredIn)));
                     }
-                });
+                };
+        window.whenReserved(
+                topic, () -> pages.call(new FindRetained(tenant, filter, from), answered));
         return null;
     }
 
-    private static RetainedIndex.Page readPage(ByteBuf body) {
-        long sequence = body.readLong();
-        List<RetainedMessage> messages =
-                Wire.getList(
-                        body,
-                        in -> {
-                            RetainedMessage entry = RetainedMessage.readEntry(in);
-                            entry.bytes = SessionFields.readBlob(in);
-                            return entry;
-                        });
-        return new RetainedIndex.Page(messages, SessionWire.getTextIfAny(body), sequence);
+    private static RetainedIndex.Page toPage(RetainedPage page, long term) {
+        page.found().forEach(it -> it.entry().bytes = it.bytes());
+        return new RetainedIndex.Page(
+                page.found().stream().map(Found::entry).toList(),
+                page.next(),
+                page.sequence(),
+                term);
     }
 
     @Override
@@ -71,14 +87,8 @@ record RemoteRetained(Uplink.Lane pages, Uplink.Lane loads) implements RetainedM
     public void load(
             List<RetainedMessage> messages, LoopTurn turn, RetainedCache.Callback callback) {
         loads.call(
-                Op.RETAINED_LOAD,
-                Wire.putList(Wire.body(), messages, (out, it) -> it.writeEntry(out)),
-                (body, _) -> {
-                    List<byte @Nullable []> loaded = new ArrayList<>();
-                    while (body.isReadable()) {
-                        loaded.add(SessionFields.readBlob(body));
-                    }
-                    turn.execute(() -> callback.loaded(loaded));
-                });
+                new LoadRetained(messages),
+                (body, _) ->
+                        turn.execute(() -> callback.loaded(LoadedRetained.read(body).messages())));
     }
 }

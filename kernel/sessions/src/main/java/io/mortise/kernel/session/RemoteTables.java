@@ -3,10 +3,15 @@
 
 package io.mortise.kernel.session;
 
-import io.mortise.kernel.link.Op;
+import static java.util.Objects.requireNonNull;
+
 import io.mortise.kernel.link.Uplink;
+import io.mortise.kernel.session.LookupFrames.FindNewestTable;
+import io.mortise.kernel.session.LookupFrames.LoadTable;
+import io.mortise.kernel.session.LookupFrames.Table;
 import io.mortise.spi.TenantId;
-import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -68,18 +73,18 @@ final class RemoteTables implements SharedTables {
                         : cache.get(id);
         if (table == null || table.isCompletedExceptionally()) {
             table =
-                    lane.call(Op.TABLE, SessionWire.tenant(tenant).writeLong(id))
-                            .thenApply(body -> loaded(tenant, read(body)));
+                    lane.call(new LoadTable(tenant, id))
+                            .thenApply(
+                                    body ->
+                                            loaded(
+                                                    tenant,
+                                                    requireNonNull(Table.read(body).table())));
             cache.put(id, table);
             if (cache.size() > PositionTables.MAX_CACHED) {
                 cache.pollFirstEntry();
             }
         }
         return table;
-    }
-
-    private static PositionTable read(ByteBuf body) {
-        return PositionTable.decode(body.readLong(), body);
     }
 
     private synchronized PositionTable loaded(TenantId tenant, PositionTable table) {
@@ -98,19 +103,16 @@ final class RemoteTables implements SharedTables {
         if (!current.asking) {
             current.asking = true;
             lane.call(
-                    Op.NEWEST_TABLE,
-                    SessionWire.tenant(tenant)
-                            .writeLong(current.table.id())
-                            .writeInt(current.stored),
-                    (body, _) -> answered(current, body));
+                    new FindNewestTable(tenant, current.table.id(), current.stored),
+                    (body, _) -> answered(current, Table.read(body).table()));
             current.stored = CURRENT;
         }
     }
 
-    private synchronized void answered(Newest current, ByteBuf body) {
+    private synchronized void answered(Newest current, @Nullable PositionTable newer) {
         current.asking = false;
-        if (body.isReadable()) {
-            current.table = read(body);
+        if (newer != null) {
+            current.table = newer;
             current.stored = CURRENT;
         }
     }

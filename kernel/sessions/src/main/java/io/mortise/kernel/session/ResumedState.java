@@ -10,7 +10,6 @@ import io.mortise.kernel.session.StoredSession.Outbound;
 import io.mortise.kernel.session.StoredSession.Place;
 import io.mortise.kernel.session.StoredSession.Position;
 import io.mortise.spi.broker.Subscription;
-import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -67,14 +66,6 @@ final class ResumedState {
     /** Creates a snapshot of a stored session. The caller must hold the shard's lock. */
     static ResumedState of(StoredSession stored, long expirySeconds) {
         return new ResumedState(true, stored.incarnation, stored, expirySeconds);
-    }
-
-    /** Returns the state of a session that another node has opened. */
-    static ResumedState read(ByteBuf in, long expirySeconds) {
-        long incarnation = in.readLong();
-        return in.isReadable()
-                ? of(SessionWire.getState(in), expirySeconds)
-                : fresh(incarnation, expirySeconds);
     }
 
     private void copy(PartitionKey partition, Position position) {

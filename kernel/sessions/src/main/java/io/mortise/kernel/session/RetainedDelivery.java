@@ -53,6 +53,12 @@ final class RetainedDelivery {
         /** Messages with a higher sequence were published after the subscription became live. */
         private long sequence;
 
+        /** The term of the first page, to which {@link #sequence} belongs. */
+        private long term;
+
+        /** True if the current page is from a later active node. */
+        private boolean afterFailover;
+
         private Iterator<RetainedMessage> page = Collections.emptyIterator();
 
         /**
@@ -81,7 +87,11 @@ final class RetainedDelivery {
         }
 
         private void continueWith(RetainedIndex.Page found) {
-            sequence = next == null ? found.sequence() : sequence;
+            if (next == null) {
+                sequence = found.sequence();
+                term = found.term();
+            }
+            afterFailover = found.term() != term;
             page = found.messages().iterator();
             next = found.next();
         }
@@ -91,6 +101,10 @@ final class RetainedDelivery {
     private static final class Item {
         final RetainedMessage message;
         final Wish wish;
+
+        /** True if it was published after the subscription became live. */
+        final boolean later;
+
         int identifier;
         boolean durable;
 
@@ -99,7 +113,8 @@ final class RetainedDelivery {
 
         boolean gone;
 
-        Item(RetainedMessage message, Wish wish) {
+        Item(RetainedMessage message, Wish wish, boolean later) {
+            this.later = later;
             this.message = message;
             this.wish = wish;
         }
@@ -208,7 +223,8 @@ final class RetainedDelivery {
                 && !awaitsPage()) {
             Wish wish = searches.firstEntry().getValue();
             if (wish.page.hasNext()) {
-                items.add(new Item(wish.page.next(), wish));
+                RetainedMessage message = wish.page.next();
+                items.add(new Item(message, wish, isLater(message, wish)));
             } else if (wish.next == null) {
                 searches.pollFirstEntry();
             } else if (searched) {
@@ -218,6 +234,32 @@ final class RetainedDelivery {
                 search(wish);
             }
         }
+    }
+
+    /**
+     * Returns true if a message was published after the subscription became live. A later active
+     * node has sequence 0 for all that it has recovered, which may be earlier or later. For a new
+     * subscription, the later ones are those that it has yet to read in their partition.
+     */
+    private boolean isLater(RetainedMessage message, Wish wish) {
+        if (!wish.afterFailover) {
+            return message.sequence > wish.sequence;
+        }
+        if (!wish.isNew) {
+            return message.sequence > 0;
+        }
+        String filter = wish.subscription.filter().text();
+        return isUnread(message)
+                && message.offset() >= session.filterStarts().offset(filter, message.partition());
+    }
+
+    /** Returns true if the session's position is not after the message's record. */
+    private boolean isUnread(RetainedMessage message) {
+        Feed feed =
+                SysTopics.made(message)
+                        ? null
+                        : session.context().delivery.feeds().of(message.partition());
+        return feed != null && places.position(feed).offset() <= message.offset();
     }
 
     /** Allows sending, once the subscription has been confirmed to the client. */
@@ -266,17 +308,9 @@ final class RetainedDelivery {
 
     /** Remembers a message that was sent if the session has yet to read its record. */
     private void supersedeEarlierRecords(Item item) {
-        RetainedMessage message = item.message;
-        Feed feed =
-                SysTopics.made(message)
-                        ? null
-                        : session.context().delivery.feeds().of(message.partition());
-        if (feed != null && places.position(feed).offset() <= message.offset()) {
+        if (isUnread(item.message)) {
             superseded = superseded == null ? new SupersededRecords() : superseded;
-            superseded.add(
-                    message,
-                    item.wish.subscription,
-                    item.wish.isNew && message.sequence <= item.wish.sequence);
+            superseded.add(item.message, item.wish.subscription, item.wish.isNew && !item.later);
         }
     }
 
@@ -347,8 +381,7 @@ final class RetainedDelivery {
         Subscription subscription = item.wish.subscription;
         int qos = Math.min(view.publishedQos(), subscription.maximumQos());
         // At QoS 0 the live message may be dropped, because it waits behind the retained ones.
-        boolean comesLive =
-                message.sequence > item.wish.sequence && qos > 0 && !subscription.noLocal();
+        boolean comesLive = item.later && qos > 0 && !subscription.noLocal();
         boolean wanted =
                 !comesLive
                         && !view.expired()

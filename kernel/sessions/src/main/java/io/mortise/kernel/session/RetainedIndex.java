@@ -35,8 +35,14 @@ final class RetainedIndex {
      *
      * @param next the key at which the search continues; null if there are no more messages
      * @param sequence the highest {@link RetainedMessage#sequence} at the time of the search
+     * @param term identifies the node that has searched, whose sequence began at 0. It is 0 for
+     *     this node
      */
-    record Page(List<RetainedMessage> messages, @Nullable String next, long sequence) {}
+    record Page(List<RetainedMessage> messages, @Nullable String next, long sequence, long term) {
+        Page(List<RetainedMessage> messages, @Nullable String next, long sequence) {
+            this(messages, next, sequence, 0);
+        }
+    }
 
     /** Orders by levels: a separator sorts before all other characters. */
     private static int compare(String a, String b) {

@@ -5,6 +5,7 @@ package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.append.LoopTurn;
 import io.mortise.kernel.postings.LevelIndex;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Messages;
 
@@ -28,8 +29,22 @@ interface SessionHost {
 
     SessionMetadata metadata();
 
-    /** Runs a periodic save of positions on its event loop, at once or when it has its turn. */
-    void whenSaveIsDue(LoopTurn turn, Runnable save);
+    /**
+     * Returns a refusal if there is no memory for new state of a session.
+     *
+     * @param stored true if the node that stores the sessions keeps that state too
+     */
+    @Nullable Refusal admit(String what, boolean stored);
+
+    /** Returns true if {@link #admit} would refuse stored state. */
+    boolean isFull();
+
+    /**
+     * Runs a periodic save of positions on its event loop, at once or in the next round.
+     *
+     * @param overdue false if the last save is so recent that this one must wait
+     */
+    void whenSaveIsDue(LoopTurn turn, Runnable save, boolean overdue);
 
     /** Runs a later task on an event loop, when this node shows all that is committed now. */
     void whenCurrent(LoopTurn turn, Runnable task);

@@ -4,7 +4,6 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
-import io.mortise.kernel.link.Op;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;
 
@@ -35,9 +34,7 @@ public final class SessionLending {
     public Borrower add(Executor loop, long term) {
         lastNumber.compareAndSet(0, term << NUMBER_BITS);
         var borrower = new Borrower(this, loop);
-        var node =
-                new Borrowers.Node(
-                        borrower.listed(), body -> borrower.sendUnlessCongested(Op.UNSTORED, body));
+        var node = new Borrowers.Node(borrower.listed(), borrower::sendUnlessCongested);
         borrowers.put(borrower, registry.borrowers().add(node));
         return borrower;
     }

@@ -12,6 +12,7 @@ import io.mortise.kernel.delivery.loop.LoopContexts;
 import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.publish.PublishRules;
 import io.mortise.kernel.delivery.publish.RetainedSink;
+import io.mortise.kernel.link.Uplink;
 import io.mortise.kernel.postings.LevelIndex;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.kernel.routing.TopicNames;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -53,6 +55,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
     private static final long FLUSH_NANOS = 2_000_000_000L;
     private static final long LOOK_NANOS = 5_000_000_000L;
+    private static final long SAVE_NANOS = 1_000_000_000L;
     private static final long TOMBSTONES_NANOS = 1_000_000_000L;
 
     private static final long TABLE_SWEEP_NANOS = 900_000_000_000L;
@@ -94,6 +97,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final SysTopics sys;
     private final LocalRetained allRetained;
     private final Borrowers borrowers = new Borrowers();
+    private final PendingSaves saves = new PendingSaves();
     private final TaskGate recovery = new TaskGate();
     private final Registration recoveryWait;
     private volatile List<Registration> timers = List.of();
@@ -219,6 +223,7 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
                         scheduler.repeat(this::sweep, SWEEP_NANOS),
                         scheduler.repeat(this::tidy, TIDY_NANOS),
                         scheduler.repeat(cleared::look, TOMBSTONES_NANOS),
+                        scheduler.repeat(() -> saves.runRound(Integer.MAX_VALUE), SAVE_NANOS),
                         scheduler.repeat(log::flush, FLUSH_NANOS),
                         scheduler.repeat(offline::lookAhead, LOOK_NANOS),
                         scheduler.repeat(() -> tables.sweep(log), TABLE_SWEEP_NANOS));
@@ -259,11 +264,37 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
 
     @Override
     public void open(SessionRequest request, Receiver receiver, OpenCallback callback) {
-        open(request, new LocalRequester(this, request, receiver, callback));
+        open(request, () -> false, receiver, callback);
+    }
+
+    @Override
+    public void open(
+            SessionRequest request,
+            BooleanSupplier gone,
+            Receiver receiver,
+            OpenCallback callback) {
+        open(request, new LocalRequester(this, request, gone, receiver, callback));
     }
 
     void open(SessionRequest request, SessionRequester requester) {
-        recovery.pass(() -> borrowers.whenHoldersAreKnown(() -> claim(request, requester)));
+        recovery.pass(() -> borrowers.whenHoldersAreKnown(() -> claimIfWanted(request, requester)));
+    }
+
+    /** A request may have waited so long that its client has connected again, elsewhere. */
+    private void claimIfWanted(SessionRequest request, SessionRequester requester) {
+        String key = StateLog.key(request.principal().tenant(), request.clientId());
+        if (slots.holder(key) == null) {
+            claim(key, request, requester);
+            return;
+        }
+        requester.confirm(
+                wanted -> {
+                    if (wanted) {
+                        claim(key, request, requester);
+                    } else {
+                        refuse(request, requester, Uplink.ABANDONED);
+                    }
+                });
     }
 
     /** Gives a session to the broker node that held it under an earlier active node. */
@@ -278,16 +309,19 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         }
     }
 
-    private void claim(SessionRequest request, SessionRequester requester) {
-        String key = StateLog.key(request.principal().tenant(), request.clientId());
+    private void claim(String key, SessionRequest request, SessionRequester requester) {
         Refusal invalid = usable(key) ? judgeWill(request) : NOT_READY;
         Refusal refusal = invalid == null ? judgeTakeover(key, request) : invalid;
-        if (refusal != null) {
-            SessionConnection.releaseWill(request);
-            request.loop().execute(() -> requester.refused(refusal));
-            return;
+        if (refusal == null) {
+            slots.claim(key, new SessionConnection(this, key, request, requester, null));
+        } else {
+            refuse(request, requester, refusal);
         }
-        slots.claim(key, new SessionConnection(this, key, request, requester, null));
+    }
+
+    private static void refuse(SessionRequest request, SessionRequester requester, Refusal why) {
+        SessionConnection.releaseWill(request);
+        request.loop().execute(() -> requester.refused(why));
     }
 
     boolean usable(String key) {
@@ -418,8 +452,22 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     }
 
     @Override
-    public void whenSaveIsDue(LoopTurn turn, Runnable save) {
-        save.run();
+    public @Nullable Refusal admit(String what, boolean stored) {
+        return services.memory().admit(what);
+    }
+
+    @Override
+    public boolean isFull() {
+        return services.memory().isFull();
+    }
+
+    @Override
+    public void whenSaveIsDue(LoopTurn turn, Runnable save, boolean overdue) {
+        if (overdue) {
+            save.run();
+        } else {
+            saves.add(turn, save);
+        }
     }
 
     @Override

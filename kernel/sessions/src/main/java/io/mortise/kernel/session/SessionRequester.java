@@ -5,8 +5,16 @@ package io.mortise.kernel.session;
 
 import io.mortise.spi.Refusal;
 
+import java.util.function.Consumer;
+
 /** Receives the result of a claim, on the event loop of its request. */
 interface SessionRequester {
+    /**
+     * Finds out whether the client still waits, before its claim ends another connection. It is
+     * called on any thread, and may call back on any.
+     */
+    void confirm(Consumer<Boolean> wanted);
+
     /** Creates the holder, which must not end before {@link #opened}. */
     SessionHolder create(LocalBackend backend, ResumedState state);
 

@@ -3,8 +3,13 @@
 
 package io.mortise.kernel.session;
 
+import io.mortise.kernel.link.Encoded;
 import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.link.Op;
+import io.mortise.kernel.link.Request;
+import io.mortise.kernel.session.SessionFrames.Answered;
+import io.mortise.kernel.session.SessionFrames.Change;
+import io.mortise.kernel.session.SessionFrames.Numbered;
 import io.mortise.spi.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -19,62 +24,74 @@ import java.util.stream.Stream;
 
 /**
  * The unanswered requests of one session on a broker node. They are sent in order, and again on the
- * next stream. Confined to the session's event loop.
+ * next stream. Changes have numbers, by which the same active node recognizes a repetition.
+ * Confined to the session's event loop.
  */
 final class SessionRequests {
     private static final int MAX_BYTES = 1 << 20;
     private static final int OVERHEAD_BYTES = 200;
 
-    private static final class Request {
-        private final Op op;
-        private final ByteBuf body;
+    /** The responses that the active node may keep for a repetition while the session is idle. */
+    private static final int MAX_KEPT_RESPONSES = 16;
+
+    private static final class Call {
+        private final long number;
+        private final Encoded request;
+        private final Object destination;
         private final boolean repeatable;
         private final NodeStream.Callback callback;
         private boolean answered;
 
-        Request(Op op, ByteBuf body, boolean repeatable, NodeStream.Callback callback) {
-            this.op = op;
-            this.body = body;
+        Call(
+                long number,
+                Request request,
+                Object destination,
+                boolean repeatable,
+                NodeStream.Callback callback) {
+            this.number = number;
+            this.request = Encoded.request(request);
+            this.destination = destination;
             this.repeatable = repeatable;
             this.callback = callback;
         }
 
         int sizeBytes() {
-            return OVERHEAD_BYTES + body.readableBytes();
+            return OVERHEAD_BYTES + request.bytes().readableBytes();
         }
     }
 
-    private final long number;
-    private final SendWindow window;
+    private final long session;
+    private final Integer shard;
+    private final BorrowedSessions node;
     private final Predicate<Runnable> loop;
-    private final ArrayDeque<Request> unsent = new ArrayDeque<>(0);
-    private final ArrayDeque<Request> sent = new ArrayDeque<>(0);
+    private final ArrayDeque<Call> unsent = new ArrayDeque<>(0);
+    private final ArrayDeque<Call> sent = new ArrayDeque<>(0);
     private final ArrayDeque<Runnable> onIdle = new ArrayDeque<>(0);
     private @Nullable NodeStream stream;
     private @Nullable Refusal failure;
     private Runnable onProgress = () -> {};
     private long bytes;
+    private long lastNumber;
+    private int keptResponses;
     private int interruptions;
     private boolean awaitsWindow;
 
     /**
      * Creates a queue without a stream.
      *
+     * @param shard the session's shard in the session log
      * @param loop runs a task on the event loop, and returns false if that has terminated
      */
-    SessionRequests(long number, SendWindow window, Predicate<Runnable> loop) {
-        this.number = number;
-        this.window = window;
+    SessionRequests(long session, int shard, BorrowedSessions node, Predicate<Runnable> loop) {
+        this.session = session;
+        this.shard = shard;
+        this.node = node;
         this.loop = loop;
     }
 
-    /** Returns the beginning of a request. */
-    ByteBuf body() {
-        return body(0);
-    }
-
-    ByteBuf body(int expectedBytes) {
-        return Unpooled.buffer(64 + expectedBytes).writeLong(number);
+    /** Returns the session's number on the active node. */
+    long session() {
+        return session;
     }
 
     /** Returns a number that changes whenever requests are repeated. */
@@ -87,7 +104,7 @@ final class SessionRequests {
      * answered.
      */
     boolean isFull() {
-        return bytes > MAX_BYTES || (bytes > 0 && window.isFull());
+        return bytes > MAX_BYTES || (bytes > 0 && node.limits.isFull());
     }
 
     /** Sets the task that runs after each response. */
@@ -95,89 +112,112 @@ final class SessionRequests {
         onProgress = task;
     }
 
-    void send(Op op, ByteBuf body) {
-        call(op, body, (_, _) -> {});
+    void send(SessionFrame request) {
+        call(request, (_, _) -> {});
     }
 
-    void call(Op op, ByteBuf body, NodeStream.Callback callback) {
-        call(op, body, true, callback);
+    void call(SessionFrame request, NodeStream.Callback callback) {
+        call(request, shard, true, callback);
     }
 
     /**
-     * Queues a request. The callback is called once, in a later task.
+     * Encodes and queues a request. The callback is called once, in a later task.
      *
+     * @param destination what the request waits for on the active node; see {@link SharedWindow}
      * @param repeatable false to fail the request if its stream closes after it was sent
      */
-    void call(Op op, ByteBuf body, boolean repeatable, NodeStream.Callback callback) {
+    void call(
+            SessionFrame request,
+            Object destination,
+            boolean repeatable,
+            NodeStream.Callback callback) {
         Refusal failed = failure;
         if (failed != null) {
             var _ = loop.test(() -> callback.completed(Unpooled.EMPTY_BUFFER, failed));
             return;
         }
-        var request = new Request(op, body, repeatable, callback);
-        count(request.sizeBytes());
-        unsent.add(request);
+        long number = ++lastNumber;
+        var call = new Call(number, withNumber(number, request), destination, repeatable, callback);
+        count(call.sizeBytes());
+        unsent.add(call);
         transmit();
+    }
+
+    private Request withNumber(long number, SessionFrame request) {
+        if (!(request instanceof Change change) || !node.supports(Op.NUMBERED)) {
+            return request;
+        }
+        Call oldest = sent.isEmpty() ? unsent.peek() : sent.element();
+        if (oldest == null) {
+            keptResponses = 0;
+        }
+        return new Numbered(number, oldest == null ? number : oldest.number, change);
     }
 
     private void count(long change) {
         bytes += change;
-        window.queued(change);
+        node.limits.queued(change);
     }
 
     private void transmit() {
+        SharedWindow window = node.limits.window;
         while (stream != null && !awaitsWindow && !unsent.isEmpty()) {
-            int reserved = unsent.element().sizeBytes();
+            Object destination = unsent.element().destination;
+            int size = unsent.element().sizeBytes();
+            Runnable release = () -> window.release(destination, size);
             awaitsWindow =
                     !window.reserve(
-                            reserved,
+                            destination,
+                            size,
                             () -> {
-                                if (!loop.test(() -> granted(reserved))) {
-                                    window.release(reserved);
+                                if (!loop.test(() -> granted(release))) {
+                                    release.run();
                                 }
                             });
             if (!awaitsWindow) {
-                transmitFirst(stream, reserved);
+                transmitFirst(stream, release);
             }
         }
     }
 
-    private void granted(int reserved) {
+    private void granted(Runnable release) {
         awaitsWindow = false;
         if (stream == null || unsent.isEmpty()) {
-            window.release(reserved);
+            release.run();
         } else {
-            transmitFirst(stream, reserved);
+            transmitFirst(stream, release);
         }
         transmit();
     }
 
-    private void transmitFirst(NodeStream on, int reserved) {
+    private void transmitFirst(NodeStream on, Runnable release) {
         if (on.isClosed()) {
             stream = null;
-            window.release(reserved);
+            release.run();
             return;
         }
-        Request request = unsent.remove();
-        sent.add(request);
+        Call call = unsent.remove();
+        sent.add(call);
         on.call(
-                request.op,
-                request.body,
+                call.request,
                 (body, refusal) -> {
-                    window.release(reserved);
+                    release.run();
                     if (!NodeStream.BROKEN.equals(refusal)) {
-                        var _ = loop.test(() -> answered(request, body, refusal));
+                        var _ = loop.test(() -> answered(call, body, refusal));
                     }
                 });
     }
 
-    private void answered(Request request, ByteBuf body, @Nullable Refusal refusal) {
-        if (!request.answered) {
-            request.answered = true;
+    private void answered(Call call, ByteBuf body, @Nullable Refusal refusal) {
+        if (!call.answered) {
+            call.answered = true;
             while (!sent.isEmpty() && sent.element().answered) {
                 count(-sent.remove().sizeBytes());
             }
-            request.callback.completed(body, refusal);
+            if (call.request.op() == Op.NUMBERED && (refusal != null || body.isReadable())) {
+                keptResponses++;
+            }
+            call.callback.completed(body, refusal);
             onProgress.run();
             checkIdle();
         }
@@ -190,6 +230,10 @@ final class SessionRequests {
     }
 
     private void checkIdle() {
+        if (keptResponses > MAX_KEPT_RESPONSES && bytes == 0 && stream != null) {
+            keptResponses = 0;
+            stream.send(new Answered(session, lastNumber + 1));
+        }
         while (!onIdle.isEmpty() && bytes == 0 && (stream != null || failure != null)) {
             onIdle.remove().run();
         }
@@ -202,13 +246,13 @@ final class SessionRequests {
     void interrupt() {
         stream = null;
         interruptions++;
-        List<Request> dropped = new ArrayList<>(0);
-        for (Request request = sent.pollLast(); request != null; request = sent.pollLast()) {
-            if (request.repeatable && !request.answered) {
-                unsent.addFirst(request);
+        List<Call> dropped = new ArrayList<>(0);
+        for (Call call = sent.pollLast(); call != null; call = sent.pollLast()) {
+            if (call.repeatable && !call.answered) {
+                unsent.addFirst(call);
             } else {
-                count(-request.sizeBytes());
-                dropped.add(request);
+                count(-call.sizeBytes());
+                dropped.add(call);
             }
         }
         dropped.reversed().forEach(it -> answered(it, Unpooled.EMPTY_BUFFER, NodeStream.BROKEN));
@@ -223,7 +267,7 @@ final class SessionRequests {
     /** Fails the unanswered and all later requests. */
     void fail(Refusal why) {
         failure = why;
-        List<Request> all = Stream.concat(sent.stream(), unsent.stream()).toList();
+        List<Call> all = Stream.concat(sent.stream(), unsent.stream()).toList();
         discard();
         all.forEach(it -> answered(it, Unpooled.EMPTY_BUFFER, why));
         checkIdle();

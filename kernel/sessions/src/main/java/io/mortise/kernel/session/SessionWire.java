@@ -9,55 +9,29 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;
-import io.mortise.spi.broker.Sessions.SessionRequest;
-import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.record.Header;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.Executor;
 
-/** The values that broker nodes and the active node exchange about sessions. */
+/** The fields that several bodies about sessions have. */
 final class SessionWire {
-    // The flags of a publish.
-    static final int NAMES_ORIGIN = 1;
-    static final int AUTHORIZED = 2;
 
-    /** A broker node's command to a shared subscription's consumer. Encoded as its ordinal. */
-    enum GroupCommand {
-        ACKNOWLEDGE,
-        RELEASE,
-        AWAIT_SETTLED,
-        CANCEL,
-        CLOSE,
-        CREDIT,
-        LIMIT_SIZE
-    }
-
-    private static final GroupCommand[] COMMANDS = GroupCommand.values();
     private static final SessionEvents STATES = new SessionEvents(new GroupMembers());
 
     private SessionWire() {}
 
-    @SuppressWarnings("EnumOrdinal")
-    static ByteBuf putCommand(ByteBuf out, GroupCommand command) {
-        return out.writeByte(command.ordinal());
+    /** Writes a session, which must end the body, or nothing for null. */
+    static void putState(ByteBuf out, @Nullable StoredSession session) {
+        if (session != null) {
+            STATES.encode("", session, out);
+        }
     }
 
-    static GroupCommand getCommand(ByteBuf in) {
-        return COMMANDS[in.readByte()];
-    }
-
-    /** Writes a session, which must end the body. */
-    static ByteBuf putState(ByteBuf out, StoredSession session) {
-        STATES.encode("", session, out);
-        return out;
-    }
-
-    static StoredSession getState(ByteBuf in) {
-        return STATES.decode("", in);
+    static @Nullable StoredSession getState(ByteBuf in) {
+        return in.isReadable() ? STATES.decode("", in) : null;
     }
 
     static ByteBuf putFilter(ByteBuf out, AddressFilter filter) {
@@ -68,16 +42,16 @@ final class SessionWire {
         return new AddressFilter(Wire.getText(in));
     }
 
-    static ByteBuf tenant(TenantId tenant) {
-        return Wire.putText(Wire.body(), tenant.name());
+    static ByteBuf putTenant(ByteBuf out, TenantId tenant) {
+        return Wire.putText(out, tenant.name());
     }
 
     static TenantId getTenant(ByteBuf in) {
         return new TenantId(Wire.getText(in));
     }
 
-    /** Writes a message, which must end the body, and releases its payload. */
-    static ByteBuf putMessage(ByteBuf out, Message message) {
+    /** Writes a message, which must end the body. */
+    static void putMessage(ByteBuf out, Message message) {
         Wire.putBytes(out, message.address().bytes());
         Wire.putList(
                 out,
@@ -86,10 +60,7 @@ final class SessionWire {
         out.writeByte(message.qos())
                 .writeBoolean(message.retained())
                 .writeLong(message.expirySeconds());
-        ByteBuf payload = message.payload();
-        out.writeBytes(payload, payload.readerIndex(), payload.readableBytes());
-        payload.release();
-        return out;
+        Wire.putRest(out, message.payload());
     }
 
     /** Reads a message, whose payload is the rest of the body. */
@@ -100,33 +71,6 @@ final class SessionWire {
         return new Message(address, in, headers, in.readByte(), in.readBoolean(), in.readLong());
     }
 
-    /** Writes a request with another will, which must end the body. */
-    static ByteBuf putRequest(ByteBuf out, SessionRequest request, @Nullable Will will) {
-        SessionFields.writePrincipal(out, request.principal());
-        Wire.putText(Wire.putText(out, request.host()), request.clientId());
-        out.writeBoolean(request.cleanStart())
-                .writeLong(request.expirySeconds())
-                .writeInt(request.receiveMaximum());
-        return will == null ? out : putMessage(out.writeLong(will.delaySeconds()), will.message());
-    }
-
-    static SessionRequest getRequest(ByteBuf in, Executor loop) {
-        return new SessionRequest(
-                SessionFields.readPrincipal(in),
-                Wire.getText(in),
-                Wire.getText(in),
-                loop,
-                in.readBoolean(),
-                in.readLong(),
-                in.readInt(),
-                in.isReadable() ? getWill(in) : null);
-    }
-
-    private static Will getWill(ByteBuf in) {
-        long delaySeconds = in.readLong();
-        return new Will(getMessage(in), delaySeconds);
-    }
-
     /** Returns a size by which both nodes compare the messages of a shared subscription. */
     static long sizeOf(RecordView record) {
         long bytes = (long) record.payloadBytes() + record.address().bytes().length;
@@ -134,10 +78,5 @@ final class SessionWire {
             bytes += Integer.BYTES + header.name().length() + header.value().length;
         }
         return bytes;
-    }
-
-    /** Reads a text that may end the body. */
-    static @Nullable String getTextIfAny(ByteBuf in) {
-        return in.isReadable() ? Wire.getText(in) : null;
     }
 }

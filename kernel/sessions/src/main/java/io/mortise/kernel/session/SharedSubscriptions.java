@@ -148,6 +148,15 @@ final class SharedSubscriptions {
         }
     }
 
+    /** Called after deliveries, which may have used up the session's capacity. */
+    void delivered() {
+        if (!members.isEmpty() && (inFlight.full() || session.blocked())) {
+            for (Member each : members) {
+                refused |= each.consumer != null && each.consumer.saturated();
+            }
+        }
+    }
+
     /** Leaves all groups when the connection has ended. */
     void close() {
         inFlight.removeShared();

@@ -53,6 +53,7 @@ final class Subscribing {
     private final RetainedDelivery retained;
     private final Journal journal;
     private final SessionBackend backend;
+    private final SessionHost host;
     private final SharedTables tables;
     private final SessionMetadata metadata;
     private final ExclusiveSubscriptions exclusive;
@@ -83,6 +84,7 @@ final class Subscribing {
         this.retained = retained;
         this.journal = backend.journal();
         this.backend = backend;
+        this.host = host;
         this.tables = host.tables();
         this.metadata = host.metadata();
         this.exclusive = new ExclusiveSubscriptions(backend, noted);
@@ -109,7 +111,7 @@ final class Subscribing {
             AddressFilter filter = subscription.filter();
             boolean isNew = !subscriptions.contains(filter) && !shared.contains(filter);
             if (refusal == null && isNew) {
-                refusal = admit(filter, total);
+                refusal = admit(subscription, total);
             }
             if (refusal == null
                     && starts != null
@@ -173,7 +175,7 @@ final class Subscribing {
                             + MAX_UNREACHED_STARTS
                             + " replays or new subscriptions that have not caught up");
         }
-        return session.context().delivery.services().memory().admit("a replay");
+        return host.admit("a replay", journal.kept());
     }
 
     /**
@@ -263,7 +265,8 @@ final class Subscribing {
         return places.possiblyDifferentFrom(newest);
     }
 
-    private @Nullable Refusal admit(AddressFilter filter, int existing) {
+    private @Nullable Refusal admit(Subscription subscription, int existing) {
+        AddressFilter filter = subscription.filter();
         if (existing >= MAX_SUBSCRIPTIONS) {
             return new Refusal(
                     Reason.QUOTA_EXCEEDED,
@@ -279,9 +282,8 @@ final class Subscribing {
                         && !filter.shared()
                         && existing < EXEMPT_SUBSCRIPTIONS
                         && filter.text().length() <= EXEMPT_FILTER_LENGTH;
-        return exempt
-                ? null
-                : session.context().delivery.services().memory().admit("a new subscription");
+        boolean stored = journal.kept() || filter.shared() || subscription.exclusive();
+        return exempt ? null : host.admit("a new subscription", stored);
     }
 
     /** Adds a shared subscription. It receives no retained messages (MQTT 5.0, 4.8.2). */

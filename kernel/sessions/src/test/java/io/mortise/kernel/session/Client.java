@@ -12,7 +12,11 @@ import io.mortise.spi.broker.Delivery;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.Receiver;
 import io.mortise.spi.broker.Session;
+import io.mortise.spi.broker.Sessions;
+import io.mortise.spi.broker.Sessions.SessionRequest;
+import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.broker.Subscription;
+import io.mortise.spi.security.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 /** A client that notes what it gets and, if told so, answers as MQTT does. */
 final class Client implements Receiver {
@@ -53,9 +58,41 @@ final class Client implements Receiver {
         this.window = window;
     }
 
+    void open(
+            Sessions sessions,
+            String id,
+            Executor loop,
+            boolean cleanStart,
+            long expirySeconds,
+            @Nullable Will will) {
+        var request =
+                new SessionRequest(
+                        Principal.ANONYMOUS,
+                        "127.0.0.1",
+                        id,
+                        loop,
+                        cleanStart,
+                        expirySeconds,
+                        window,
+                        will);
+        sessions.open(request, () -> gone, this, this::opened);
+    }
+
+    boolean isAnswered() {
+        return session != null || refused != null;
+    }
+
+    /** Disconnects before its request to open a session is answered. */
+    void giveUp() {
+        gone = true;
+    }
+
     void opened(@Nullable Session opened, @Nullable Refusal refusal) {
         session = opened;
         refused = refusal;
+        if (gone && opened != null) {
+            opened.close(Session.End.ABNORMAL); // as the MQTT plugin does
+        }
     }
 
     Session session() {
@@ -148,7 +185,7 @@ final class Client implements Receiver {
             }
             unacknowledged.add(one);
             if (answers) {
-                world.scheduler.schedule(this::answerOne, world.random.nextInt(2_000_000));
+                world.clientScheduler().schedule(this::answerOne, world.random.nextInt(2_000_000));
             }
         }
         return true;

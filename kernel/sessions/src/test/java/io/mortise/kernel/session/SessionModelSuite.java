@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mortise.kernel.delivery.ModelTransactions;
 import io.mortise.kernel.delivery.SessionStorage;
+import io.mortise.kernel.link.Op;
 import io.mortise.kernel.routing.FilterText;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Partition;
@@ -30,12 +31,17 @@ import java.util.Set;
 
 /**
  * Random publishers, subscribers, slow receivers, full and cold partitions, disconnects, takeovers
- * and crashes; whatever was confirmed must arrive, in order, and exactly once where promised.
+ * and crashes; whatever was confirmed must arrive, in order, and exactly once where promised. With
+ * a broker node, a crash is a failover, and its stream is cut too.
  */
 @Tag("no-rerun")
 public abstract class SessionModelSuite {
     /** Opens what the sessions of one run are kept on. */
     protected abstract SessionStorage open(FakeClock clock, FakeScheduler scheduler, long seed);
+
+    World world(int seed) {
+        return new World(seed, this::open);
+    }
 
     /** How many runs there are, each from its own seed. */
     protected int runs() {
@@ -78,8 +84,7 @@ public abstract class SessionModelSuite {
         for (int seed = 0; seed < runs(); seed++) {
             int number = 40_000 + seed;
             try {
-                var world = new World(number, this::open);
-                new Run(world, number, seed % 4 > 0, seed % 4 == 3, seed % 3 == 0)
+                new Run(world(number), number, seed % 4 > 0, seed % 4 == 3, seed % 3 == 0)
                         .withTransactions()
                         .go();
             } catch (RuntimeException | AssertionError failed) {
@@ -98,7 +103,7 @@ public abstract class SessionModelSuite {
 
     private void run(int seed, boolean crashes, boolean failures, boolean little) {
         try {
-            new Run(new World(seed, this::open), seed, crashes, failures, little).go();
+            new Run(world(seed), seed, crashes, failures, little).go();
         } catch (RuntimeException | AssertionError failed) {
             throw new AssertionError("seed " + seed + (crashes ? " with" : " without"), failed);
         }
@@ -142,6 +147,17 @@ public abstract class SessionModelSuite {
         private final Map<String, Integer> retained = new HashMap<>();
         private final List<Client> watchers = new ArrayList<>();
 
+        /**
+         * The number of the first message that a watcher must get, if it subscribed at QoS 1 or 2.
+         */
+        private final Map<Client, Integer> watchedFrom = new HashMap<>();
+
+        /** The publishes of QoS 1 that a broker node would send again. */
+        private final Set<String> unanswered = new HashSet<>();
+
+        /** Those that were unanswered at a failover, and may be stored twice. */
+        private final Set<String> repeated = new HashSet<>();
+
         /** The QoS of what transactions wrote; it is published when they commit. */
         private final Map<String, Integer> written = new HashMap<>();
 
@@ -171,6 +187,22 @@ public abstract class SessionModelSuite {
             add("s1", 1, little ? List.of("t/a", "u") : List.of("#"));
             add("s2", 2, little ? List.of("t/c/#", "+/b", "q/1") : List.of("#"));
             writer = world.connected("writer", false, 100_000, 10);
+            if (world.node != null && crashes && seed % 3 == 0) {
+                retainPages();
+                failOver();
+            }
+            world.mixesNodes = true;
+        }
+
+        /** Makes watchers search several pages before they reach the addresses that change. */
+        private void retainPages() {
+            for (int i = 0; i < 400; i++) {
+                String payload = "m" + count++;
+                published.put(payload, 0);
+                addresses.put(payload, "r/-" + i);
+                writer.publish(World.message("r/-" + i, payload, 0, true, -1));
+            }
+            world.run(100);
         }
 
         private void add(String id, int qos, List<String> filters) {
@@ -234,6 +266,9 @@ public abstract class SessionModelSuite {
             settle();
             readers.values().forEach(this::check);
             checkWatchers(checkRetained());
+            if (world.node != null && !failures) {
+                checkSavedPositions();
+            }
             world.close();
         }
 
@@ -242,6 +277,9 @@ public abstract class SessionModelSuite {
             if (failures && random.nextInt(15) == 0) {
                 world.storage.failSoon(random);
                 return;
+            }
+            if (world.node != null && random.nextInt(6) == 0) {
+                disturbLink(world.node);
             }
             Reader reader = readers.get(random.nextBoolean() ? "s1" : "s2");
             if (!writer.connected()) {
@@ -271,6 +309,42 @@ public abstract class SessionModelSuite {
                 case 13 -> writerMoves();
                 case 14 -> watch();
                 default -> throw new IllegalStateException();
+            }
+        }
+
+        private void disturbLink(SimulatedBrokerNode node) {
+            if (failures || random.nextInt(8) > 0) {
+                node.cutSoon(random);
+                return;
+            }
+            // A client gives up while its request is held back, and connects to the active node.
+            String id = "moving" + count++;
+            node.reconnect();
+            world.run(30);
+            SimulatedLink link = node.link();
+            link.up.hold();
+            var abandoned = new Client(world, 1);
+            abandoned.open(node.sessions, id, node.loops.getFirst(), false, 100_000, null);
+            world.run(1);
+            abandoned.giveUp();
+            Client moved = world.connectedDirectly(id);
+            if (random.nextBoolean() && link.node.supports(Op.CONFIRM_OPEN)) {
+                link.up.resume();
+            } else {
+                node.reconnect();
+            }
+            world.run(50);
+            assertThat(moved.closed).as("the end of a connection by an abandoned one").isNull();
+        }
+
+        /** What was acknowledged more than a round of saves ago does not come again. */
+        private void checkSavedPositions() {
+            world.run(6_000);
+            world.node().kill();
+            for (Reader reader : readers.values()) {
+                Client returned = world.connectedDirectly(reader.id);
+                world.run(200);
+                assertThat(returned.got).as("%s after its node was killed", reader.id).isEmpty();
             }
         }
 
@@ -315,10 +389,12 @@ public abstract class SessionModelSuite {
                 published.put(payload, qos);
                 String to = address();
                 addresses.put(payload, to);
+                unanswered.add(payload);
                 writer.session()
                         .publish(
                                 World.message(to, payload, qos),
                                 refusal -> {
+                                    unanswered.remove(payload);
                                     if (refusal == null && qos == 1) {
                                         confirmed.add(payload);
                                     }
@@ -333,10 +409,12 @@ public abstract class SessionModelSuite {
             int number = count++;
             published.put("m" + number, qos);
             addresses.put("m" + number, address);
+            unanswered.add("m" + number);
             writer.session()
                     .publish(
                             World.message(address, "m" + number, qos, true, -1),
                             refusal -> {
+                                unanswered.remove("m" + number);
                                 if (refusal == null && qos == 1) {
                                     confirmed.add("m" + number);
                                     retained.put(address, number);
@@ -347,17 +425,30 @@ public abstract class SessionModelSuite {
         /** Somebody who wants to know how things stand, while they change. */
         private void watch() {
             Client client = world.connected("w" + watchers.size(), true, 0, 1 + random.nextInt(3));
+            int qos = random.nextInt(3);
             client.session()
                     .subscribe(
-                            List.of(World.subscription("r/#", random.nextInt(3))), refusals -> {});
+                            List.of(World.subscription("r/#", qos)),
+                            _ -> watchedFrom.put(client, qos == 0 ? Integer.MAX_VALUE : count));
             client.full = random.nextInt(4) == 0;
             client.answers = random.nextInt(4) > 0;
             watchers.add(client);
         }
 
-        /** They end with what is retained in the end. */
+        /** They get what is published after their subscription, and end with what is retained. */
         private void checkWatchers(Map<String, Integer> found) {
             for (Client watcher : watchers) {
+                int from = watchedFrom.getOrDefault(watcher, Integer.MAX_VALUE);
+                assertThat(watcher.payloads())
+                        .as("watched since m%d", from)
+                        .containsAll(
+                                confirmed.stream()
+                                        .filter(
+                                                it ->
+                                                        addresses.get(it).startsWith("r/")
+                                                                && Integer.parseInt(it.substring(1))
+                                                                        >= from)
+                                        .toList());
                 Map<String, Integer> last = new HashMap<>();
                 for (Client.Got each : watcher.got) {
                     last.put(each.address(), Integer.parseInt(each.payload().substring(1)));
@@ -432,7 +523,7 @@ public abstract class SessionModelSuite {
         }
 
         private void overTheNetwork(Runnable answer) {
-            world.scheduler.schedule(answer, random.nextInt(5_000_000));
+            world.clientScheduler().schedule(answer, random.nextInt(5_000_000));
         }
 
         private void releaseNow(int id) {
@@ -506,6 +597,7 @@ public abstract class SessionModelSuite {
         private void connectWriter() {
             Client client = world.connect("writer", false, 100_000, 10, null);
             world.run(100);
+            world.awaitAnswer(client);
             if (client.connected()) {
                 writer = client;
                 writer.session().start();
@@ -517,6 +609,7 @@ public abstract class SessionModelSuite {
             Client client = world.connect(reader.id, false, 100_000, 1 + random.nextInt(8), null);
             client.held = reader.client.held;
             world.run(100);
+            world.awaitAnswer(client);
             collect(reader);
             if (client.refused != null && failures) {
                 reader.client.closed = client.refused;
@@ -532,7 +625,29 @@ public abstract class SessionModelSuite {
             reader.client.got.clear();
         }
 
+        /** Retained messages change on both sides of it, while a watcher is between two pages. */
+        private void failOver() {
+            watch();
+            watchers.getLast().full = true;
+            world.run(random.nextInt(20));
+            retainSome();
+            repeated.addAll(unanswered);
+            world.crash();
+            retainSome();
+        }
+
+        private void retainSome() {
+            for (int i = random.nextInt(12); i > 0 && writer.connected(); i--) {
+                retain();
+                world.scheduler.advanceNanos(random.nextInt(4_000_000));
+            }
+        }
+
         private void crash() {
+            if (world.node != null) {
+                failOver();
+                return;
+            }
             world.crash();
             watchers.clear();
             writer = world.connected("writer", false, 100_000, 10);
@@ -543,6 +658,9 @@ public abstract class SessionModelSuite {
 
         private void settle() {
             world.storage.heal();
+            if (world.node != null) {
+                world.node.reconnect();
+            }
             for (int i = 0; i < 3; i++) {
                 world.run(1_000);
                 comeBack();
@@ -588,7 +706,10 @@ public abstract class SessionModelSuite {
                     });
             Set<String> seen = new HashSet<>();
             for (Client.Got each : reader.got) {
-                assertThat(seen.add(each.payload()) || each.duplicate())
+                assertThat(
+                                seen.add(each.payload())
+                                        || each.duplicate()
+                                        || repeated.contains(each.payload()))
                         .as("%s got %s again unmarked", reader.id, each)
                         .isTrue();
             }

@@ -10,6 +10,7 @@ import io.mortise.kernel.delivery.MemoryTopics;
 import io.mortise.kernel.delivery.SessionStorage;
 import io.mortise.kernel.held.BrokerHeldMessages;
 import io.mortise.kernel.held.HeldLimits;
+import io.mortise.kernel.link.NodeStream;
 import io.mortise.kernel.postings.Postings;
 import io.mortise.kernel.queue.QueueRegistry;
 import io.mortise.spi.Reason;
@@ -18,12 +19,13 @@ import io.mortise.spi.Registration;
 import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.AddressFilter;
 import io.mortise.spi.broker.Message;
-import io.mortise.spi.broker.Sessions.SessionRequest;
 import io.mortise.spi.broker.Sessions.Will;
 import io.mortise.spi.broker.Subscription;
 import io.mortise.spi.broker.Subscription.RetainHandling;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.plugin.Metrics;
 import io.mortise.spi.runtime.MemoryBudget;
+import io.mortise.spi.runtime.Scheduler;
 import io.mortise.spi.security.Admission;
 import io.mortise.spi.security.Credentials;
 import io.mortise.spi.security.Operation;
@@ -65,6 +67,13 @@ final class World {
     final Map<String, Long> counters = new HashMap<>();
     final List<Executor> loops = new ArrayList<>();
     final Random random;
+    final Metrics metrics = new Counters();
+
+    /** The broker node through which most clients connect, or null. */
+    @Nullable SimulatedBrokerNode node;
+
+    /** The clients of the active node, while there is a broker node. */
+    private final List<Client> direct = new ArrayList<>();
 
     /** What a crash loses is no leak. */
     private final ByteBufAllocator buffers = new UnpooledByteBufAllocator(false, true);
@@ -78,6 +87,9 @@ final class World {
 
     /** While set, the memory budget refuses new state. */
     boolean memoryIsLow;
+
+    /** While set, some clients connect to the active node although there is a broker node. */
+    boolean mixesNodes;
 
     World(long seed) {
         this(seed, (clock, scheduler, same) -> new MemoryTopics(scheduler));
@@ -106,15 +118,30 @@ final class World {
         }
     }
 
-    private void start(Runnable beforeRecovery) {
-        Counters metrics = new Counters();
+    /** Adds a broker node. The active node restarts, as it does not take registrations. */
+    World withBrokerNode(int featureLevel) {
+        node = new SimulatedBrokerNode(this, featureLevel);
+        crash();
+        return this;
+    }
+
+    SimulatedBrokerNode node() {
+        return Objects.requireNonNull(node);
+    }
+
+    /** Returns the scheduler of clients, whose tasks outlive a failover. */
+    Scheduler clientScheduler() {
+        return node == null ? scheduler : node.scheduler;
+    }
+
+    DeliveryServices newServices(Topics of, Scheduler on, VolatileFileLayer files) {
         // so small that even short histories meet them
-        Postings postings =
-                new Postings(storage.topics(), scheduler, postingsFiles, metrics, 2, 2_000);
-        services =
-                new DeliveryServices(
-                                storage.topics(), new Rules(), clock, scheduler, buffers, postings)
-                        .with(new Memory());
+        Postings postings = new Postings(of, on, files, metrics, 2, 2_000);
+        return new DeliveryServices(of, new Rules(), clock, on, buffers, postings);
+    }
+
+    private void start(Runnable beforeRecovery) {
+        services = newServices(storage.topics(), scheduler, postingsFiles).with(new Memory());
         if (holdsMessages) {
             services =
                     services.with(
@@ -129,6 +156,9 @@ final class World {
                 new SessionRegistry(
                         services, queues, random, metrics, storage.index(), SessionMetadata.EMPTY);
         registry = made;
+        if (node != null) {
+            node.register();
+        }
         beforeRecovery.run();
         boolean[] started = new boolean[1];
         queues.start().thenCompose(done -> made.start()).thenRun(() -> started[0] = true);
@@ -139,6 +169,10 @@ final class World {
         if (services.held() instanceof BrokerHeldMessages held) {
             held.startRounds(made.copies());
         }
+        if (node != null) {
+            node.reconnect();
+            run(10);
+        }
     }
 
     /** The process dies: what was not durable is gone, and so is every task. */
@@ -148,6 +182,8 @@ final class World {
 
     /** Like {@link #crash()}, and runs a step before the new registry recovers its sessions. */
     void crash(Runnable beforeRecovery) {
+        direct.forEach(it -> it.closed(NodeStream.BROKEN));
+        direct.clear();
         scheduler.clear();
         storage.crash();
         postingsFiles.crash();
@@ -173,20 +209,44 @@ final class World {
     Client connect(
             String id, boolean cleanStart, long expirySeconds, int window, @Nullable Will will) {
         Client client = new Client(this, window);
-        Executor loop = loops.get(random.nextInt(loops.size()));
-        registry.open(
-                new SessionRequest(
-                        Principal.ANONYMOUS,
-                        "127.0.0.1",
-                        id,
-                        loop,
-                        cleanStart,
-                        expirySeconds,
-                        window,
-                        will),
-                client,
-                client::opened);
+        if (node == null || (mixesNodes && random.nextInt(4) == 0)) {
+            openDirectly(client, id, cleanStart, expirySeconds, will);
+        } else {
+            Executor loop = node.loops.get(random.nextInt(node.loops.size()));
+            client.open(node.sessions, id, loop, cleanStart, expirySeconds, will);
+        }
         return client;
+    }
+
+    private void openDirectly(
+            Client client, String id, boolean cleanStart, long expirySeconds, @Nullable Will will) {
+        client.open(
+                registry,
+                id,
+                loops.get(random.nextInt(loops.size())),
+                cleanStart,
+                expirySeconds,
+                will);
+        if (node != null) {
+            direct.add(client);
+        }
+    }
+
+    /** Connects to the active node with a persistent session, and starts delivery. */
+    Client connectedDirectly(String id) {
+        Client client = new Client(this, 100);
+        openDirectly(client, id, false, 100_000, null);
+        run(50);
+        awaitAnswer(client);
+        client.session().start();
+        return client;
+    }
+
+    /** Waits longer for a broker node, since a takeover that is lost with a stream is repeated. */
+    void awaitAnswer(Client client) {
+        for (int i = 0; node != null && i < 20 && !client.isAnswered(); i++) {
+            run(50);
+        }
     }
 
     /** Makes reads of a topic go to its storage and take time, as they do after a restart. */
@@ -204,6 +264,7 @@ final class World {
     Client connected(String id, boolean cleanStart, long expirySeconds, int window) {
         Client client = connect(id, cleanStart, expirySeconds, window, null);
         run(50);
+        awaitAnswer(client);
         client.session().start();
         return client;
     }

@@ -5,6 +5,7 @@ package io.mortise.kernel.delivery.loop;
 
 import io.mortise.kernel.delivery.append.PublishSequence;
 import io.mortise.kernel.delivery.append.PublishingClient;
+import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.feed.Subscriber;
 import io.mortise.kernel.delivery.publish.AuthorizedPublishing;
 import io.mortise.spi.broker.Message;
@@ -48,17 +49,29 @@ public final class ClientPublisher implements PublishingClient {
 
     /** See {@link io.mortise.spi.broker.Publisher#publish}. */
     public void publish(Message message, @Nullable PublishCallback callback) {
-        context.publisher().publish(this, message, null, callback, null);
+        publish(message, false, callback, null);
     }
 
     /** See {@link io.mortise.spi.broker.Publisher#publishAuthorized}. */
     public void publishAuthorized(Message message, PublishCallback callback) {
-        PublishingClient who = authorized;
-        if (who == null) {
-            who = new AuthorizedPublishing(this);
-            authorized = who;
+        publish(message, true, callback, null);
+    }
+
+    /** Publishes in either way, and notifies a listener of the offset before the callback. */
+    public void publish(
+            Message message,
+            boolean isAuthorized,
+            @Nullable PublishCallback callback,
+            @Nullable SequencedListener listener) {
+        context.publisher()
+                .publish(isAuthorized ? withoutRules() : this, message, null, callback, listener);
+    }
+
+    private PublishingClient withoutRules() {
+        if (authorized == null) {
+            authorized = new AuthorizedPublishing(this);
         }
-        context.publisher().publish(who, message, null, callback, null);
+        return authorized;
     }
 
     /**

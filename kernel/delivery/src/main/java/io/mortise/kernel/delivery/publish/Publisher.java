@@ -14,6 +14,7 @@ import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.SequencedListener;
 import io.mortise.kernel.delivery.append.TopicRoute;
 import io.mortise.kernel.delivery.message.MessageHeaders;
+import io.mortise.kernel.delivery.message.PartitionKey;
 import io.mortise.kernel.delivery.message.SingleMessage;
 import io.mortise.kernel.routing.AddressMapping;
 import io.mortise.kernel.routing.Murmur2;
@@ -25,6 +26,7 @@ import io.mortise.spi.broker.Address;
 import io.mortise.spi.broker.Message;
 import io.mortise.spi.broker.PublishCallback;
 import io.mortise.spi.broker.Topic;
+import io.mortise.spi.broker.Topics;
 import io.mortise.spi.runtime.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -213,12 +215,30 @@ public final class Publisher {
         int keyFrom = route.catchAll ? 0 : Math.min(bytes.length, firstLevelEnd + 1);
         boolean nullKey = !route.catchAll && firstLevelEnd == bytes.length;
         int keyLength = nullKey ? -1 : bytes.length - keyFrom;
-        int count = route.writers.length;
-        int partition =
-                nullKey
-                        ? Murmur2.partition(bytes, 0, bytes.length, count)
-                        : Murmur2.partition(bytes, keyFrom, keyLength, count);
+        int partition = partitionOf(bytes, firstLevelEnd, route.catchAll, route.writers.length);
         return new Placement(address, route, route.writers[partition], keyFrom, keyLength);
+    }
+
+    /** Hashes the key, or the whole address if there is none or the topic is the catch-all. */
+    private static int partitionOf(byte[] address, int firstLevelEnd, boolean catchAll, int count) {
+        int from = catchAll || firstLevelEnd == address.length ? 0 : firstLevelEnd + 1;
+        return Murmur2.partition(address, from, address.length - from, count);
+    }
+
+    /**
+     * Returns the partition of an address according to the topics that exist, or null if there is
+     * none. A publish may create another topic. Thread-safe.
+     */
+    public static @Nullable PartitionKey expectedPartition(
+            Topics topics, TenantId tenant, Address address) {
+        byte[] bytes = address.bytes();
+        int end = AddressMapping.levelEnd(bytes, 0, bytes.length);
+        Topic named = topics.find(tenant, new String(bytes, 0, end, UTF_8));
+        Topic topic = named == null ? topics.find(tenant, TopicNames.CATCH_ALL) : named;
+        return topic == null
+                ? null
+                : new PartitionKey(
+                        topic.id(), partitionOf(bytes, end, named == null, topic.partitionCount()));
     }
 
     private void append(Placement place, Publish publish) {

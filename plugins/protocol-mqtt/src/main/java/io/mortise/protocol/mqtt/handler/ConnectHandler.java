@@ -171,6 +171,7 @@ final class ConnectHandler {
         broker.sessions()
                 .open(
                         request,
+                        () -> !connection.connection().channel().isActive(),
                         receiver,
                         (session, failure) ->
                                 opened(

@@ -1,0 +1,9 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.link;
+
+/** The body of a frame that is not a response. */
+public interface Request extends Body {
+    Op op();
+}

@@ -1,0 +1,256 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+
+package io.mortise.kernel.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mortise.kernel.delivery.MemoryPartition;
+import io.mortise.kernel.link.NodeStream;
+import io.mortise.kernel.link.Op;
+import io.mortise.spi.Reason;
+import io.mortise.spi.Refusal;
+import io.mortise.spi.broker.Session.End;
+import io.mortise.spi.broker.Sessions.Will;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** Single faults and limits of the sessions on a broker node. */
+class LentSessionTest {
+    private final World world = new World(1).withBrokerNode(Integer.MAX_VALUE);
+    private final SimulatedBrokerNode node = world.node();
+
+    private MemoryPartition topic(String name) {
+        MemoryPartition partition = world.topics.add(name, 1).partitions().getFirst();
+        world.run(20);
+        return partition;
+    }
+
+    private Client persistent(String id, int window) {
+        return world.connected(id, false, 100_000, window);
+    }
+
+    private static Will will(String address) {
+        return new Will(World.message(address, "offline", 1), 0);
+    }
+
+    @Test
+    void aFullActiveNodeRefusesTheSubscriptionsThatItWouldKeep() {
+        topic("t");
+        Client stored = persistent("stored", 10);
+        stored.subscribe("t/old", 1);
+        Client clean = world.connected("clean");
+
+        node.sessions.activeHeap(true);
+
+        stored.subscribe("t/new", 1);
+        assertThat(stored.refusedFor()).isEqualTo(Reason.QUOTA_EXCEEDED);
+        clean.subscribe("$share/g/t/#", 1);
+        assertThat(clean.refusedFor()).isEqualTo(Reason.QUOTA_EXCEEDED);
+        stored.subscribe("t/old", 0);
+        clean.subscribe("t/" + "x".repeat(1_000), 1);
+        assertThat(stored.refused).isNull();
+        assertThat(clean.refused).isNull();
+
+        node.sessions.activeHeap(false);
+        stored.subscribe("t/new", 1);
+        assertThat(stored.refused).isNull();
+    }
+
+    @Test
+    void aRepeatedPublishIsStoredOnceAndKeepsItsOutcome() {
+        MemoryPartition log = topic("t");
+        Client sender = world.connected("clean");
+        List<@Nullable Refusal> outcomes = new ArrayList<>();
+        world.denied.add("WRITE t/denied");
+        node.link().down.hold();
+        sender.session().publish(World.message("t/a", "first", 1), outcomes::add);
+        sender.session().publish(World.message("t/denied", "second", 1), outcomes::add);
+        sender.session().publishExactlyOnce(1, World.message("t/a", "third", 2), outcomes::add);
+        world.run(20);
+        world.denied.clear();
+        log.forceNanos = 50_000_000;
+        sender.session().publish(World.message("t/a", "still pending", 1), outcomes::add);
+        world.run(5);
+
+        node.reconnect();
+
+        world.run(20);
+        assertThat(outcomes)
+                .map(it -> it == null ? "ok" : it.reason().name())
+                .containsExactly("ok", "NOT_AUTHORIZED", "ok");
+        world.run(50);
+        assertThat(outcomes).hasSize(4).last().isNull();
+        assertThat(log.highWatermark()).isEqualTo(3);
+        assertThat(sender.connected()).isTrue();
+    }
+
+    @Test
+    void aRepeatedOpenIsOneConnection() {
+        topic("wills");
+        Client watcher = world.connectedDirectly("watcher");
+        watcher.subscribe("wills/#", 1);
+        node.link().down.hold();
+        Client device = world.connect("device", false, 100_000, 10, will("wills/device"));
+        world.run(50);
+
+        node.reconnect();
+
+        world.run(500);
+        assertThat(device.session().present()).isFalse();
+        assertThat(watcher.got).isEmpty();
+        device.close(End.ABNORMAL);
+        world.run(500);
+        assertThat(watcher.payloads()).containsExactly("offline");
+    }
+
+    @Test
+    void beforeTheLevelRisesARepeatedPublishIsStillAnswered() {
+        var older = new World(1).withBrokerNode(Op.NUMBERED.featureLevel() - 1);
+        Client reader = older.subscribed("reader", "t/#", 1);
+        Client sender = older.connected("sender");
+        older.node().link().up.hold();
+        sender.publish("t/a", "kept", 1);
+        older.run(20);
+
+        older.node().reconnect();
+
+        older.run(50);
+        assertThat(sender.answered).isOne();
+        assertThat(reader.payloads()).containsExactly("kept");
+    }
+
+    @Test
+    void aBusyWorkerGetsNoJobThatAnIdleOneCanDo() {
+        topic("jobs");
+        Client busy = world.connected("busy", true, 0, 1);
+        busy.answers = false;
+        busy.subscribe("$share/g/jobs/slow", 1);
+        busy.subscribe("$share/g/jobs/quick", 1);
+        Client idle = world.subscribed("idle", "$share/g/jobs/quick", 1);
+        Client sender = world.connected("sender");
+        sender.publish("jobs/slow", "slow", 1);
+        world.run(500);
+
+        for (String job : World.numbers(0, 6)) {
+            sender.publish("jobs/quick", job, 1);
+            world.run(10);
+        }
+
+        assertThat(idle.payloads()).isEqualTo(World.numbers(0, 6));
+        idle.close(End.NORMAL);
+        busy.answerAll();
+        sender.publish("jobs/quick", "later", 1);
+        world.run(50);
+        assertThat(busy.payloads()).containsExactly("slow", "later");
+    }
+
+    @Test
+    void aWorkerThatStopsReadingReturnsItsJobsInOrderAndGetsNoExpiredOne() {
+        topic("jobs");
+        Client worker = world.subscribed("worker", "$share/g/jobs/#", 1);
+        Client sender = world.connected("sender");
+        worker.full = true;
+        sender.publish(World.message("jobs/a", "expiring", 1, false, 1));
+        World.numbers(0, 200).forEach(job -> sender.publish("jobs/a", job, 1));
+        world.run(3_000);
+
+        worker.full = false;
+        worker.session().resume();
+
+        world.run(500);
+        assertThat(worker.payloads()).isEqualTo(World.numbers(0, 200));
+    }
+
+    @Test
+    void aStalledPartitionDelaysOnlyItsOwnClients() {
+        topic("stalled").forceNanos = TimeUnit.HOURS.toNanos(1);
+        topic("healthy");
+        Client other = persistent("other", 10);
+        other.publish(World.message("healthy/state", "retained", 1, true, -1));
+        List<Client> flooding =
+                IntStream.range(0, 60).mapToObj(i -> world.connected("flood" + i)).toList();
+        List<Client> searching =
+                IntStream.range(0, 300).mapToObj(i -> world.connected("search" + i)).toList();
+        flooding.getFirst().publish(World.message("stalled/state", "retained", 1, true, -1));
+        for (int i = 0; i < flooding.size(); i++) {
+            flooding.get(i).publish("stalled/" + i, "x".repeat(400_000), 1);
+        }
+        world.run(20);
+        searching.forEach(
+                it ->
+                        it.session()
+                                .subscribe(
+                                        List.of(World.subscription("stalled/state", 1)), _ -> {}));
+        world.run(20);
+
+        other.publish("healthy/a", "before", 0);
+        other.subscribe("healthy/#", 1);
+        other.publish("healthy/a", "after", 1);
+        world.run(50);
+
+        assertThat(other.payloads()).containsExactly("retained", "after");
+        assertThat(flooding).allMatch(it -> it.answered == 0);
+        assertThat(searching).allMatch(it -> it.got.isEmpty());
+    }
+
+    @Test
+    void aSubscriptionDoesNotGetItsClientsEarlierPublishOfQos0() {
+        topic("t").forceNanos = 10_000_000;
+        Client client = world.connected("client");
+
+        client.publish("t/a", "before", 0);
+        client.subscribe("t/#", 1);
+        client.publish("t/a", "after", 0);
+        world.run(50);
+
+        assertThat(client.payloads()).containsExactly("after");
+    }
+
+    @Test
+    void aHungEventLoopEndsTheListingsProgressAndDoesNotBlockTheNextLease() {
+        var hung = new Client(world, 1);
+        hung.open(node.sessions, "hung", node.loops.getFirst(), false, 100_000, null);
+        var running = new Client(world, 1);
+        running.open(node.sessions, "running", node.loops.getLast(), false, 100_000, null);
+        world.run(50);
+        node.loops.getFirst().hang(true);
+
+        world.crash();
+
+        assertThat(node.borrower().takeListingProgress()).isTrue();
+        world.run(1_000);
+        assertThat(node.borrower().takeListingProgress()).isFalse();
+
+        node.sessions.abandonAll(NodeStream.BROKEN);
+        world.crash();
+        assertThat(node.borrower().isListing()).isFalse();
+        assertThat(world.connectedDirectly("hung").session().present()).isTrue();
+        node.loops.getFirst().hang(false);
+        world.run(50);
+        assertThat(List.of(hung, running)).noneMatch(Client::connected);
+    }
+
+    /** The active node has the same rule for its own clients. */
+    @Test
+    void acknowledgementsJustAfterAConnectAreSaved() {
+        topic("doors");
+        Client door = world.connectedDirectly("door");
+        door.subscribe("doors/1", 1);
+        world.connected("sender").publish("doors/1", "open", 1);
+        world.run(2_000);
+        assertThat(door.payloads()).containsExactly("open");
+
+        world.crash();
+
+        door = world.connectedDirectly("door");
+        world.run(100);
+        assertThat(door.got).isEmpty();
+    }
+}

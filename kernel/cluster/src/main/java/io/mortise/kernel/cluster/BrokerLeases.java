@@ -66,7 +66,7 @@ public final class BrokerLeases {
         this.metadata = metadata;
     }
 
-    private static List<Lease> stored(MetadataImage image) {
+    static List<Lease> stored(MetadataImage image) {
         String text = image.definitions().find(KEY);
         return text == null
                 ? List.of()
@@ -75,14 +75,6 @@ public final class BrokerLeases {
 
     public List<Lease> all() {
         return stored(metadata.image());
-    }
-
-    /** Returns the highest level up to {@code wanted} that all registered nodes support. */
-    static FeatureLevel limit(MetadataImage image, FeatureLevel wanted) {
-        return FeatureLevel.of(
-                stored(image).stream()
-                        .mapToInt(Lease::maxFeatureLevel)
-                        .reduce(wanted.number(), Math::min));
     }
 
     /** Stores a lease unless its token has one. The stage fails with a {@link RefusedException}. */

@@ -22,6 +22,7 @@ import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
 import io.mortise.kernel.runtime.PlainFailure;
+import io.mortise.spi.runtime.Clock;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,12 +65,12 @@ final class ClusterController {
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
     private int handoverChecks;
 
-    ClusterController(Members members, Replicator replicator, GroupLog log) {
+    ClusterController(Members members, Replicator replicator, GroupLog log, Clock clock) {
         this.members = members;
         this.replicator = replicator;
         this.metadata = replicator.metadata();
         this.log = log;
-        this.levels = new FeatureLevelRaiser(metadata);
+        this.levels = new FeatureLevelRaiser(metadata, clock);
     }
 
     /** Raises the feature level as far as the members support it. */

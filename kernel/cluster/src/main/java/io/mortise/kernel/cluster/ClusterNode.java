@@ -424,7 +424,7 @@ public final class ClusterNode implements AutoCloseable {
             replicator.copy(sources, log);
             return false;
         }
-        controller = new ClusterController(Objects.requireNonNull(members), replicator, log);
+        controller = new ClusterController(Objects.requireNonNull(members), replicator, log, clock);
         try {
             replicator.start(log);
         } catch (LogLostException lost) {

@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.runtime.Clock;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,9 +23,12 @@ final class FeatureLevelRaiser {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelRaiser.class);
 
     private final Metadata metadata;
+    private final Clock clock;
+    private final BrokerNodeLevel brokerNodes = new BrokerNodeLevel();
     private CompletableFuture<?> raising = CompletableFuture.completedFuture(null);
 
-    FeatureLevelRaiser(Metadata metadata) {
+    FeatureLevelRaiser(Metadata metadata, Clock clock) {
+        this.clock = clock;
         this.metadata = metadata;
     }
 
@@ -35,9 +39,12 @@ final class FeatureLevelRaiser {
      */
     synchronized CompletionStage<?> raise(List<PeerStatus> others) {
         FeatureLevel supported = supportedBy(others);
-        if (!metadata.featureLevel().includes(supported)) {
-            supported = BrokerLeases.limit(metadata.image(), supported);
+        if (metadata.featureLevel() != FeatureLevel.LATEST) {
+            FeatureLevel limit =
+                    brokerNodes.supported(BrokerLeases.stored(metadata.image()), clock.nanoTime());
+            supported = limit.includes(supported) ? supported : limit;
         }
+
         if (raising.isDone() && !metadata.featureLevel().includes(supported)) {
             raising =
                     metadata.raiseFeatureLevel(supported)

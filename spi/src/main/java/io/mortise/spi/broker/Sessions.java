@@ -25,7 +25,7 @@ public interface Sessions {
 
     /**
      * Opens a session like the overload without {@code gone}. If the client disconnects while the
-     * request waits, the request is refused and takes no session over from another connection.
+     * request waits, the request is refused and changes no session.
      *
      * @param gone returns true if the client has disconnected. It may be called from any thread
      */

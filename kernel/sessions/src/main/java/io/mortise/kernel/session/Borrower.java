@@ -52,8 +52,6 @@ import java.util.stream.Collectors;
  * node's streams, unless a method states otherwise.
  */
 public final class Borrower {
-    /** The sessions of a node that a full heap does not refuse, as for a listener's connections. */
-    private static final long SESSIONS_AT_FULL_HEAP = Runtime.getRuntime().maxMemory() >> 18;
 
     private interface SessionHandler<T> {
         void handle(LentSession session, T request, Reply reply);
@@ -195,10 +193,8 @@ public final class Borrower {
      */
     private void open(MirrorSource mirrors, long openNumber, Connect connect, Reply reply) {
         LentSession repeated = byOpenNumber.get(openNumber);
-        Refusal full =
-                repeated == null && sessions.size() >= SESSIONS_AT_FULL_HEAP
-                        ? lending.services.memory().admit("another connection")
-                        : null;
+        Refusal full = repeated == null ? lending.admit() : null;
+
         if (full != null) {
             reply.refuse(full);
             return;
@@ -253,6 +249,7 @@ public final class Borrower {
                 });
         if (known == null) {
             add(session);
+            lending.adopted();
             lending.registry.adopt(
                     session.request(),
                     new Adoption(request.incarnation(), request.kept()),

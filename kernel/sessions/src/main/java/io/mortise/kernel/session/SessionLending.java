@@ -4,8 +4,11 @@
 package io.mortise.kernel.session;
 
 import io.mortise.kernel.delivery.DeliveryServices;
+import io.mortise.spi.Refusal;
 import io.mortise.spi.Registration;
 import io.mortise.spi.plugin.Metrics;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,11 +20,17 @@ public final class SessionLending {
     /** Fewer sessions are lent in one term. */
     private static final int NUMBER_BITS = 40;
 
+    /** The further sessions that a full heap admits. They take less than a tenth of it. */
+    private static final long MORE_AT_FULL_HEAP = Runtime.getRuntime().maxMemory() >> 16;
+
     final SessionRegistry registry;
     final DeliveryServices services;
     final AtomicLong lent = new AtomicLong();
     private final Map<Borrower, Registration> borrowers = new ConcurrentHashMap<>();
     private final AtomicLong lastNumber = new AtomicLong();
+
+    /** The sessions that were lent when the heap last had room. */
+    private final AtomicLong lentWithRoom = new AtomicLong();
 
     public SessionLending(SessionRegistry registry, DeliveryServices services, Metrics metrics) {
         this.registry = registry;
@@ -44,6 +53,24 @@ public final class SessionLending {
         if (registration != null) {
             registration.close();
         }
+    }
+
+    /**
+     * Returns a refusal if there is no memory for another session. The limit is on growth, so that
+     * clients can still reconnect while the heap is full.
+     */
+    @Nullable Refusal admit() {
+        if (!services.memory().isFull()) {
+            lentWithRoom.set(lent.get());
+        }
+        return lent.get() < lentWithRoom.get() + MORE_AT_FULL_HEAP
+                ? null
+                : services.memory().admit("another connection");
+    }
+
+    /** Counts the sessions that nodes held under an earlier active node, which are no growth. */
+    void adopted() {
+        lentWithRoom.accumulateAndGet(lent.get(), Math::max);
     }
 
     long nextNumber() {

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -78,6 +79,10 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
     private final LoopContexts contexts;
     private final Messages messages;
     private final SessionOwnership slots = new SessionOwnership();
+
+    /** The number of claims so far, by a hash of the session's key. */
+    private final AtomicIntegerArray claimCounts = new AtomicIntegerArray(1 << 14);
+
     private final Deadlines deadlines;
     private final OfflineSessions offline;
     private final Executor background;
@@ -280,19 +285,23 @@ public final class SessionRegistry implements Sessions, SessionHost, AutoCloseab
         recovery.pass(() -> borrowers.whenHoldersAreKnown(() -> claimIfWanted(request, requester)));
     }
 
-    /** A request may have waited so long that its client has connected again, elsewhere. */
+    /**
+     * A request may have waited so long that its client has connected again, elsewhere. So may the
+     * confirmation, which therefore counts only if the session has not been claimed since it was
+     * requested.
+     */
     private void claimIfWanted(SessionRequest request, SessionRequester requester) {
         String key = StateLog.key(request.principal().tenant(), request.clientId());
-        if (slots.holder(key) == null) {
-            claim(key, request, requester);
-            return;
-        }
+        int stripe = Math.floorMod(key.hashCode(), claimCounts.length());
+        int claimsBefore = claimCounts.get(stripe);
         requester.confirm(
                 wanted -> {
-                    if (wanted) {
+                    if (!wanted) {
+                        refuse(request, requester, Uplink.ABANDONED);
+                    } else if (claimCounts.compareAndSet(stripe, claimsBefore, claimsBefore + 1)) {
                         claim(key, request, requester);
                     } else {
-                        refuse(request, requester, Uplink.ABANDONED);
+                        claimIfWanted(request, requester);
                     }
                 });
     }

@@ -15,6 +15,8 @@ import io.mortise.spi.broker.Sessions.Will;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +110,56 @@ class LentSessionTest {
         device.close(End.ABNORMAL);
         world.run(500);
         assertThat(watcher.payloads()).containsExactly("offline");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAbandonedOpenLeavesALaterSessionAlone(boolean confirmed) {
+        topic("t");
+        Client watcher = world.connectedDirectly("watcher");
+        watcher.subscribe("t/will", 1);
+        SimulatedLink link = node.link();
+        link.up.hold();
+        Client abandoned = world.connect("device", true, 100_000, 10, will("t/will"));
+        world.run(5);
+        if (confirmed) { // The node confirms, but that response is late.
+            link.down.hold();
+            link.up.resume();
+            world.run(5);
+            link.up.hold();
+            link.down.resume();
+            world.run(5);
+        }
+        abandoned.giveUp();
+        Client moved = world.connectedDirectly("device");
+        moved.subscribe("t/command", 1);
+        moved.close(End.NORMAL);
+        watcher.publish("t/command", "open", 1);
+        world.run(20);
+
+        link.up.resume();
+        world.run(500);
+
+        assertThat(watcher.got).isEmpty();
+        Client returned = persistent("device", 10);
+        world.run(50);
+        assertThat(returned.payloads()).containsExactly("open");
+    }
+
+    @Test
+    void aFullActiveNodeLimitsOnlyTheGrowthOfItsLentSessions() {
+        var lending = new SessionLending(world.registry, world.services, world.metrics);
+        long fleet = Runtime.getRuntime().maxMemory();
+        lending.lent.set(fleet);
+        assertThat(lending.admit()).isNull();
+
+        world.memoryIsLow = true;
+        assertThat(lending.admit()).isNull();
+        lending.lent.set(2 * fleet);
+        assertThat(lending.admit()).extracting(Refusal::reason).isEqualTo(Reason.QUOTA_EXCEEDED);
+
+        lending.adopted();
+        assertThat(lending.admit()).isNull();
     }
 
     @Test

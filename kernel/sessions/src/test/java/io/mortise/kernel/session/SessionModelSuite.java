@@ -158,6 +158,9 @@ public abstract class SessionModelSuite {
         /** Those that were unanswered at a failover, and may be stored twice. */
         private final Set<String> repeated = new HashSet<>();
 
+        /** Publishes whose refusal a broker node could not pass on. Later ones may be stored. */
+        private final Set<String> refusedUnheard = new HashSet<>();
+
         /** The QoS of what transactions wrote; it is published when they commit. */
         private final Map<String, Integer> written = new HashMap<>();
 
@@ -166,6 +169,7 @@ public abstract class SessionModelSuite {
 
         private @Nullable ModelTransactions transactions;
         private Client writer;
+        private boolean failedOver;
         private int count;
         private int nextIdentifier;
 
@@ -455,7 +459,13 @@ public abstract class SessionModelSuite {
                 }
                 found.forEach(
                         (address, number) -> {
-                            if (address.startsWith("r/")) {
+                            // A crash may leave a message only in its topic, or only retained. Its
+                            // publisher then has no acknowledgement.
+                            int newest = Math.max(number, last.getOrDefault(address, -1));
+                            boolean interrupted = failedOver && unanswered.contains("m" + newest);
+
+                            boolean atMostOnce = failedOver && address.equals("r/0");
+                            if (address.startsWith("r/") && !interrupted && !atMostOnce) {
                                 assertThat(last).as("watched").containsEntry(address, number);
                             }
                         });
@@ -507,6 +517,9 @@ public abstract class SessionModelSuite {
                             World.message(what[0], what[1], 2, what[0].startsWith("q/"), -1),
                             refusal -> {
                                 if (!at.connected()) {
+                                    if (refusal != null && failures && world.node != null) {
+                                        refusedUnheard.add(what[1]);
+                                    }
                                     return; // nobody hears of it
                                 }
                                 if (refusal == null) {
@@ -632,6 +645,7 @@ public abstract class SessionModelSuite {
             world.run(random.nextInt(20));
             retainSome();
             repeated.addAll(unanswered);
+            failedOver = true;
             world.crash();
             retainSome();
         }
@@ -721,6 +735,7 @@ public abstract class SessionModelSuite {
             for (Client.Got each : reader.got) {
                 if (each.qos() > 0
                         && published.get(each.payload()) > 0
+                        && !refusedUnheard.contains(each.payload())
                         && seen.add(each.payload())) {
                     int number = Integer.parseInt(each.payload().substring(1));
                     String lane =

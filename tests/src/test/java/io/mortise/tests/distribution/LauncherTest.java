@@ -219,6 +219,7 @@ final class LauncherTest {
         "100, -XX:MaxHeapSize=2147483648, false, Z",
         "100, -XX:MaxRAM=4g -XX:MaxRAMPercentage=50, false, Z",
         "6000, -XX:MaxRAM=1g, true, Serial",
+        "6000, @/dev/null, true, Serial",
         "6000, -XX:+UseSerialGC, true, Serial"
     })
     void theCollectorDependsOnTheHeapAndTheRole(

@@ -11,7 +11,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mortise.tests.cluster.ClientLoop.Client;
 import io.mortise.tests.cluster.History.Outcome;
 import io.mortise.tests.cluster.Recorder.Call;
-import io.mortise.tests.process.BrokerProcess;
 import io.mortise.tests.rocketmq.ShutdownWaker;
 
 import org.apache.rocketmq.client.ClientConfig;
@@ -111,7 +110,8 @@ final class RocketMqWorkloads {
 
     /** Defines the consumer group that has the name of its topic. */
     private void defineGroup(String topic, MessageRequestMode mode) throws Exception {
-        String address = cluster.addresses(BrokerProcess::rocketMqPort).get(cluster.awaitActive());
+        String address =
+                ClusterProcesses.HOST + ":" + cluster.node(cluster.awaitActive()).rocketMqPort();
         var admin = configure(new DefaultMQAdminExt(SETUP_TIMEOUT_MILLIS));
         admin.setMqClientApiTimeout(SETUP_TIMEOUT_MILLIS);
         admin.start();

@@ -35,7 +35,8 @@ import java.util.stream.IntStream;
 @Tag("no-rerun")
 class RollingUpgradeTest {
     private static final String PREVIOUS_COMMIT = "2212b56e";
-    private static final String RAISED = "Raised the format version";
+    private static final String RAISED =
+            " to " + FeatureLevel.LATEST.formatVersion() + "; earlier releases cannot open it";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;

@@ -206,7 +206,9 @@ final class LentMemberships {
         @Override
         public void completed(@Nullable Refusal refusal) {
             joining.complete(refusal);
-            if (refusal == null && !cancelled) {
+            if (cancelled) { // The group may not have existed when the member left.
+                groups().left(session.principal().tenant(), filter);
+            } else if (refusal == null) {
                 // No tag is sent earlier, because a join that is repeated gets another consumer.
                 credit = CREDIT_BYTES;
                 requireNonNull(consumer).resume();

@@ -238,16 +238,14 @@ final class RetainedDelivery {
 
     /**
      * Returns true if a message was published after the subscription became live. A later active
-     * node has sequence 0 for all that it has recovered, which may be earlier or later. For a new
-     * subscription, the later ones are those that it has yet to read in their partition.
+     * node has sequence 0 for all that it has recovered, which may be earlier or later. Those that
+     * the subscription has yet to read in their partition then count as later.
      */
     private boolean isLater(RetainedMessage message, Wish wish) {
         if (!wish.afterFailover) {
             return message.sequence > wish.sequence;
         }
-        if (!wish.isNew) {
-            return message.sequence > 0;
-        }
+
         String filter = wish.subscription.filter().text();
         return isUnread(message)
                 && message.offset() >= session.filterStarts().offset(filter, message.partition());

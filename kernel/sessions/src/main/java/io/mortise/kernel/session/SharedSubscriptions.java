@@ -254,7 +254,7 @@ final class SharedSubscriptions {
         @Override
         public void consumer(GroupConsumer made) {
             consumer = made;
-            if (left) {
+            if (left || ended) {
                 made.close();
             }
         }
@@ -267,6 +267,8 @@ final class SharedSubscriptions {
                 members.remove(this);
                 session.countSubscriptions();
                 leave();
+            } else if (left) { // The group may not have existed when the member left.
+                groups.left(session.principal().tenant(), subscription.filter());
             }
             if (then != null) {
                 then.completed(refusal);

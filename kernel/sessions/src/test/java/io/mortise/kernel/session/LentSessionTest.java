@@ -12,10 +12,12 @@ import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.broker.Session.End;
 import io.mortise.spi.broker.Sessions.Will;
+import io.mortise.spi.broker.Subscription;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
@@ -218,6 +220,57 @@ class LentSessionTest {
 
         world.run(500);
         assertThat(worker.payloads()).isEqualTo(World.numbers(0, 200));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aGroupThatIsLeftBeforeItsSubackKeepsNoMessages(boolean lent, boolean disconnects) {
+        topic("jobs");
+        Subscription shared = World.subscription("$share/g/jobs/#", 1);
+        Client hasty = lent ? world.connected("hasty") : new Client(world, 10);
+        if (!lent) {
+            world.openDirectly(hasty, "hasty", true, 0, null);
+            world.run(50);
+        }
+
+        hasty.session().subscribe(List.of(shared), _ -> {});
+        if (disconnects) {
+            hasty.close(End.NORMAL);
+        } else {
+            hasty.session().unsubscribe(List.of(shared.filter()), (_, _) -> {});
+        }
+        world.run(500);
+        world.connected("sender").publish("jobs/a", "for nobody", 1);
+        world.run(50);
+
+        Client later = world.subscribed("later", "$share/g/jobs/#", 1);
+        world.run(50);
+        assertThat(later.got).isEmpty();
+    }
+
+    @Test
+    void aRepeatedSubscriptionKeepsTheOrderOfValuesAtAFailover() {
+        topic("t");
+        Client sender = world.connected("sender");
+        World.numbers(0, 600)
+                .forEach(n -> sender.publish(World.message("t/" + n, "old", 1, true, -1)));
+        Client reader = persistent("reader", 10);
+        reader.subscribe("t/#", 1);
+        world.run(1_000);
+        reader.got.clear();
+        reader.answers = false;
+        reader.subscribe("t/#", 1);
+        World.numbers(1, 4).forEach(n -> sender.publish(World.message("t/99", n, 1, true, -1)));
+        world.run(100);
+
+        world.crash();
+        reader.answers = true;
+        reader.answerAll();
+        world.run(2_000);
+
+        assertThat(reader.payloads())
+                .filteredOn(it -> !it.equals("old"))
+                .isEqualTo(World.numbers(1, 4));
     }
 
     @Test

@@ -218,7 +218,7 @@ final class World {
         return client;
     }
 
-    private void openDirectly(
+    void openDirectly(
             Client client, String id, boolean cleanStart, long expirySeconds, @Nullable Will will) {
         client.open(
                 registry,

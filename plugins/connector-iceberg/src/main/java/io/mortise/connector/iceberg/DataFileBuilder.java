@@ -63,6 +63,9 @@ final class DataFileBuilder {
 
     /** Uploads the file, which is not part of the table until it is committed. */
     DataFile upload(Table table, String name) throws IOException {
+        // Each commit refreshes the table. Under a new spec, the file's partition would be NULL and
+        // filters would skip it. A file with the old spec stays valid if the table changes later.
+        TableSchema.requireUnpartitioned(table);
         String location = table.locationProvider().newDataLocation(name + ".parquet");
         byte[] content = file.finish();
         try (var out = table.io().newOutputFile(location).create()) {

@@ -57,7 +57,7 @@ final class IcebergSinkTask implements SinkTask {
         catalog = new CatalogConnection(context.settings());
         try {
             Table table = catalog.open(mapping.schema());
-            fileSchema = mapping.fileSchema(table.schema());
+            fileSchema = mapping.fileSchema(table);
             committer = new TableCommitter(table, context.qualifiedName(), context.epoch());
             return committer.positions();
         } catch (RuntimeException e) {

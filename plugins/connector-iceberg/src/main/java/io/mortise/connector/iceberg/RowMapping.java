@@ -4,6 +4,8 @@ package io.mortise.connector.iceberg;
 
 import static org.apache.iceberg.types.Types.fromPrimitiveString;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.mortise.lake.ParquetColumn;
@@ -14,6 +16,7 @@ import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.parquet.io.api.Binary;
@@ -30,6 +33,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -84,18 +88,14 @@ final class RowMapping {
     }
 
     /** Returns the schema of data files, with the field ids by which readers find the columns. */
-    MessageType fileSchema(Schema table) {
-        return new MessageType(
-                "table",
-                all.stream()
-                        .<Type>map(
-                                it ->
-                                        physicalType(it)
-                                                .withId(
-                                                        table.asStruct()
-                                                                .field(it.type().getName())
-                                                                .fieldId()))
-                        .toList());
+    MessageType fileSchema(Table table) {
+        Map<String, NestedField> targets = TableSchema.targets(table, schema());
+        List<Type> columns = new ArrayList<>();
+        for (ParquetColumn column : all) {
+            NestedField target = requireNonNull(targets.get(column.type().getName()));
+            columns.add(physicalType(column).withId(target.fieldId()));
+        }
+        return new MessageType("table", columns);
     }
 
     /** Follows appendix A of Iceberg's specification. */

@@ -18,6 +18,7 @@ import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.inmemory.InMemoryCatalog;
+import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -105,7 +106,7 @@ final class TableCommitterTest {
     void addsColumnsButRefusesOtherTypesAndPartitions() {
         RowMapping wider = mapping("note:json, id:long");
         TableSchema.extend(table(), wider.schema());
-        assertThat(wider.fileSchema(table().schema()).getFields())
+        assertThat(wider.fileSchema(table()).getFields())
                 .map(it -> it.getId().intValue())
                 .containsExactly(7, 1, 2, 3, 4, 5, 6);
         assertThatThrownBy(() -> TableSchema.extend(table(), mapping("id:string").schema()))
@@ -113,6 +114,48 @@ final class TableCommitterTest {
         table().updateSpec().addField("id").commit();
         assertThatThrownBy(() -> TableSchema.extend(table(), wider.schema()))
                 .hasMessageContaining("partitioned");
+    }
+
+    @Test
+    void partitioningTheTableStopsTheTaskAndHidesNoRow() throws Exception {
+        TableCommitter committer = committer(1);
+        table().updateSpec().addField("id").commit();
+        append(committer, 0);
+        assertThatThrownBy(() -> append(committer, 1)).hasMessageContaining("partitioned");
+        assertThat(Tables.rows(table().newScan().filter(Expressions.notNull("id")))).isOne();
+        assertThat(committer(2).positions()).isEqualTo(Map.of(PARTITION, 1L));
+    }
+
+    @Test
+    void aNameInAnotherCaseMatchesUnlessItIsAmbiguous() {
+        assertThat(firstFieldId("ID:long")).isOne();
+        assertThat(table().schema().columns()).hasSize(6);
+        assertThatThrownBy(() -> firstFieldId("ID:string")).hasMessageContaining("id is long");
+        table().updateSchema().addColumn("ID", Types.LongType.get()).commit();
+        assertThat(firstFieldId("ID:long")).isEqualTo(7);
+        assertThatThrownBy(() -> firstFieldId("Id:long")).hasMessageContaining("[id, ID]");
+    }
+
+    @Test
+    void aRenamedColumnIsStillFilledAfterARestart() {
+        table().updateSchema().renameColumn("id", "number").commit();
+        table().updateSchema().renameColumn("number", "serial").commit();
+        assertThat(firstFieldId("id:long")).isOne();
+        assertThat(table().schema().columns()).hasSize(6);
+        assertThat(firstFieldId("id:long, serial:long")).isEqualTo(7);
+    }
+
+    @Test
+    void renamingAColumnFreesItsNameForAnotherType() {
+        table().updateSchema().renameColumn("id", "old_id").commit();
+        assertThat(firstFieldId("id:string")).isEqualTo(7);
+    }
+
+    /** Prepares the table as a starting task does. */
+    private int firstFieldId(String columns) {
+        RowMapping started = mapping(columns);
+        TableSchema.extend(table(), started.schema());
+        return started.fileSchema(table()).getType(0).getId().intValue();
     }
 
     private static RowMapping mapping(String columns) {
@@ -128,12 +171,13 @@ final class TableCommitterTest {
     }
 
     private void append(TableCommitter committer, long offset) throws Exception {
-        var rows = new DataFileBuilder(mapping.fileSchema(table().schema()));
+        var rows = new DataFileBuilder(mapping.fileSchema(table()));
         byte[] value = ("{\"id\":" + offset + "}").getBytes(UTF_8);
         rows.add(
                 mapping.row(
                         new SinkRecord("orders", "orders", 0, offset, 0, null, value, List.of())));
         committer.commit(
-                rows.upload(table(), UUID.randomUUID().toString()), Map.of(PARTITION, offset + 1));
+                rows.upload(committer.table(), UUID.randomUUID().toString()),
+                Map.of(PARTITION, offset + 1));
     }
 }

@@ -30,6 +30,13 @@ final class SelectTask extends RecordProcessor {
         // A deletion must not become a row of NULLs.
         boolean copy =
                 projection.copiesInput() || (record.value() == null && !query.copied().isEmpty());
+        byte[] key = projection.key(row, record.key());
+        if (copy && record.value() == null && record.key() != null && key == null) {
+            throw new IllegalArgumentException(
+                    QuerySettings.OUTPUT_KEY
+                            + " is NULL for this tombstone, so it would delete nothing; compute it"
+                            + " from key, or skip deletions with WHERE payload IS NOT NULL");
+        }
         CopiedFields.Declaration types = query.copied().declare(row.types());
         context.output()
                 .emit(
@@ -37,7 +44,7 @@ final class SelectTask extends RecordProcessor {
                                 topic,
                                 -1,
                                 record.timestampMillis(),
-                                projection.key(row, record.key()),
+                                key,
                                 copy ? record.value() : projection.value(row, types.omitted()),
                                 copy ? record.headers() : types.headers(),
                                 null));

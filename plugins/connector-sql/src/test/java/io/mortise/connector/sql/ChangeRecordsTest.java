@@ -68,6 +68,19 @@ class ChangeRecordsTest {
         assertThat(ofTombstone("offset").value()).asString(UTF_8).isEqualTo("{\"offset\":7}");
     }
 
+    @Test
+    void aTombstoneThatWouldLoseItsKeyIsRejected() throws Exception {
+        for (String columns : List.of("*", "payload.id")) {
+            var run = new QueryRun("SELECT " + columns + " FROM input", "output.key=payload.id");
+            run.put(0, (byte[]) null);
+            assertThat(run.commit().records()).isEmpty();
+            assertThat(run.rejections()).singleElement().asString().contains("output.key is NULL");
+        }
+        var run = new QueryRun("SELECT * FROM input", "output.key=level(2)");
+        run.put(0, (byte[]) null);
+        assertThat(run.commit().records().getFirst().key()).asString(UTF_8).isEqualTo("line1");
+    }
+
     private static SourceRecord ofTombstone(String columns) throws Exception {
         var run = new QueryRun("SELECT " + columns + " FROM input");
         run.put(0, (byte[]) null);

@@ -17,7 +17,8 @@ enum Aggregate {
      * The state of an aggregate in one group.
      *
      * @param value the sum or the chosen value, or null if there is none
-     * @param number the count for COUNT and AVG, the time of the value for LAST, and otherwise 0
+     * @param number the count for COUNT and AVG, the time of the value for LAST, the {@link
+     *     RecordPlace} of a string or boolean for MIN and MAX, and otherwise 0
      */
     record Partial(@Nullable Object value, long number) {
         static final Partial EMPTY = new Partial(null, 0);
@@ -33,7 +34,7 @@ enum Aggregate {
         return null;
     }
 
-    Partial add(Partial partial, Object input, long timeMillis) {
+    Partial add(Partial partial, Object input, long timeMillis, long place) {
         Object value = partial.value();
         return switch (this) {
             case COUNT -> new Partial(null, partial.number() + 1);
@@ -41,19 +42,33 @@ enum Aggregate {
             case AVG ->
                     new Partial(
                             Numbers.add(value == null ? 0L : value, input), partial.number() + 1);
-            case MIN ->
-                    value == null || Values.compare(input, value) < 0
-                            ? new Partial(Values.scalar(input), 0)
-                            : partial;
-            case MAX ->
-                    value == null || Values.compare(input, value) > 0
-                            ? new Partial(Values.scalar(input), 0)
+            case MIN, MAX ->
+                    value == null || displaces(partial, input) || exceeds(input, value)
+                            ? new Partial(Values.scalar(input), input instanceof Number ? 0 : place)
                             : partial;
             case LAST ->
                     value == null || timeMillis >= partial.number()
                             ? new Partial(input, timeMillis)
                             : partial;
         };
+    }
+
+    /**
+     * Returns true if an input shows that the value of MIN or MAX has the wrong type. Numbers take
+     * precedence over booleans, and both over strings, since devices report faults as text.
+     */
+    boolean displaces(Partial partial, Object input) {
+        return (this == MIN || this == MAX)
+                && switch (partial.value()) {
+                    case String _ -> input instanceof Number || input instanceof Boolean;
+                    case Boolean _ -> input instanceof Number;
+                    case null, default -> false;
+                };
+    }
+
+    private boolean exceeds(Object input, Object value) {
+        int order = Values.compare(input, value);
+        return this == MIN ? order < 0 : order > 0;
     }
 
     @Nullable Object result(Partial partial) {

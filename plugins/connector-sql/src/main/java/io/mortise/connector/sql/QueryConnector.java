@@ -60,7 +60,10 @@ final class QueryConnector implements ProcessorConnector {
     @Override
     public List<String> counters(Settings settings) {
         return QuerySettings.isWindowed(settings)
-                ? List.of(WindowTask.LATE_RECORDS, WindowResults.FAILED_GROUPS)
+                ? List.of(
+                        WindowTask.LATE_RECORDS,
+                        WindowResults.FAILED_GROUPS,
+                        WindowTask.DISCARDED_VALUES)
                 : List.of();
     }
 

@@ -99,9 +99,16 @@ final class WindowState {
      * Computes a record's effect on each of its open windows, without changing anything.
      *
      * @param inputs the argument of each aggregate
+     * @param place the record's {@link RecordPlace}
+     * @param displaced receives the earlier values that the record {@link Aggregate#displaces}
      * @throws IllegalArgumentException if the record cannot be aggregated
      */
-    List<Update> prepare(long timeMillis, List<?> groupValues, List<?> inputs) {
+    List<Update> prepare(
+            long timeMillis,
+            List<?> groupValues,
+            List<?> inputs,
+            long place,
+            List<Aggregate.Partial> displaced) {
         String key = JsonWriter.text(groupValues);
         List<Update> updates = new ArrayList<>(1);
         for (long start = spec.firstStart(Math.max(timeMillis, watermarkMillis));
@@ -113,10 +120,13 @@ final class WindowState {
                 Aggregate.Partial partial =
                         group == null ? Aggregate.Partial.EMPTY : group.partials.get(i);
                 Object input = inputs.get(i);
+                if (input != null && aggregates.get(i).displaces(partial, input)) {
+                    displaced.add(partial);
+                }
                 partials.add(
                         input == null
                                 ? partial
-                                : aggregates.get(i).add(partial, input, timeMillis));
+                                : aggregates.get(i).add(partial, input, timeMillis, place));
             }
             updates.add(update(start, key, partials));
         }

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs a query with windows: assigns records to them, and decides when they close. */
 final class WindowTask extends RecordProcessor {
     static final String LATE_RECORDS = "late_records";
+    static final String DISCARDED_VALUES = "discarded_values";
 
     /** A shorter backlog or open transaction does not restart the wait for the clock. */
     private static final long BRIEF_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -72,7 +73,10 @@ final class WindowTask extends RecordProcessor {
         WindowState windows = requireNonNull(state);
         long now = clock.wallMillis();
         long time = time(row, now);
-        List<WindowState.Update> updates = windows.prepare(time, groupValues(row), inputs(row));
+        List<Aggregate.Partial> displaced = new ArrayList<>();
+        List<WindowState.Update> updates =
+                windows.prepare(
+                        time, groupValues(row), inputs(row), RecordPlace.of(record), displaced);
         if (windows.isLate(time)) {
             context.output()
                     .emit(
@@ -90,8 +94,24 @@ final class WindowTask extends RecordProcessor {
         // with a fast clock does not close the windows of all others.
         long cap = record.timestampMillis() < 0 ? now : Math.min(now, record.timestampMillis());
         windows.advance(Math.min(time, cap) - spec.graceMillis(), results);
+        for (Aggregate.Partial partial : displaced) {
+            discard(partial);
+        }
         windows.apply(updates);
         aggregatedSinceFlush |= !updates.isEmpty();
+    }
+
+    /** Applies the error policy to a value whose record was accepted, and may be committed. */
+    private void discard(Aggregate.Partial partial) {
+        if (!QuerySettings.isTolerant(context.settings())) {
+            throw new IllegalStateException(
+                    RecordPlace.describe(partial.number())
+                            + " gave min or max a "
+                            + Values.type(partial.value())
+                            + ", which cannot be compared with the later values of its group"
+                            + " (errors.tolerance is none; set it to all to discard that value)");
+        }
+        context.output().increment(DISCARDED_VALUES);
     }
 
     /**

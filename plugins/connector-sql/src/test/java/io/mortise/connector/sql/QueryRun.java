@@ -67,12 +67,17 @@ final class QueryRun implements TaskContext, Output {
     }
 
     void put(long timestampMillis, byte @Nullable [] value) throws Exception {
+        put(2, 7, timestampMillis, value);
+    }
+
+    void put(int partition, long offset, long timestampMillis, byte @Nullable [] value)
+            throws Exception {
         var record =
                 new SinkRecord(
                         "factory",
                         "factory",
-                        2,
-                        7,
+                        partition,
+                        offset,
                         timestampMillis,
                         "line1/temp".getBytes(UTF_8),
                         value,

@@ -116,6 +116,28 @@ class WindowTest {
     }
 
     @Test
+    void aTextBeforeTheReadingsDoesNotRejectThem() throws Exception {
+        var run = new QueryRun("SELECT min(payload), max(payload) FROM input", SIZE);
+        for (String value : List.of("\"unavailable\"", "21", "\"unknown\"", "20", "22")) {
+            run.put(1, value);
+            run.commit().restart();
+        }
+        assertThat(run.end().values("out")).containsExactly("{\"min\":20,\"max\":22}");
+        assertThat(run.rejections()).hasSize(1);
+        assertThat(run.increments()).containsExactly("discarded_values", "discarded_values");
+    }
+
+    @Test
+    void aStrictQueryNamesTheRecordWithTheText() throws Exception {
+        var run = new QueryRun("SELECT max(payload) FROM input", SIZE, "errors.tolerance=none");
+        run.put(3, 41, 1, "\"unavailable\"".getBytes(UTF_8));
+        run.commit().restart();
+        assertThatThrownBy(() -> run.put(1, "20"))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("partition 3 at offset 41 gave min or max a string");
+    }
+
+    @Test
     void aResultThatCannotBeComputedFollowsTheErrorPolicy() throws Exception {
         String sql = "SELECT sqrt(sum(payload)) FROM input GROUP BY level(2)";
         var tolerant = new QueryRun(sql, SIZE);

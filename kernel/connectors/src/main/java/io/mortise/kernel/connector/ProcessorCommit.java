@@ -12,13 +12,17 @@ import io.mortise.kernel.position.TransactionalProducer;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.broker.Partition;
+import io.mortise.spi.broker.Topic;
 import io.mortise.spi.connector.ProcessorConnector;
 import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -31,6 +35,8 @@ import java.util.Map;
  * outcome. The transaction begins after the task has returned, so a slow task blocks no reader.
  */
 final class ProcessorCommit implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessorCommit.class);
+
     private final TaskGroup group;
     private final ConnectorDefinition definition;
     private final long epoch;
@@ -39,12 +45,14 @@ final class ProcessorCommit implements AutoCloseable {
     private final TransactionalProducer producer;
     private final ProcessorState state;
     private final ProcessorOutput output;
+    private final SinkProgress progress;
     private final TaskCounts counts;
 
     /** The partition of each record in the output. */
     private final List<Partition> places = new ArrayList<>();
 
-    ProcessorCommit(TaskGroup group, ProcessorConnector connector, long epoch, TaskCounts counts) {
+    ProcessorCommit(
+            TaskGroup group, ProcessorConnector connector, long epoch, SinkProgress progress) {
         this.group = group;
         this.definition = group.definition();
         this.epoch = epoch;
@@ -57,7 +65,8 @@ final class ProcessorCommit implements AutoCloseable {
                         .transactions()
                         .producer(definition.tenant(), definition.name(), epoch);
         this.state = new ProcessorState(definition.name(), group.stateSignature());
-        this.counts = counts;
+        this.progress = progress;
+        this.counts = progress.counts();
         List<String> counters = List.copyOf(connector.counters(group.settings().connector()));
         counters.forEach(counts::register);
         this.output = new ProcessorOutput(outputs, counters, state, this::place);
@@ -122,6 +131,7 @@ final class ProcessorCommit implements AutoCloseable {
         List<SourceRecord> records = output.take();
         if (!records.isEmpty()) {
             write(records, changes);
+            checkRetention(records);
             places.clear();
         } else if (!changes.isEmpty()) {
             TaskGroup.await(
@@ -130,6 +140,27 @@ final class ProcessorCommit implements AutoCloseable {
                             .write(definition.tenant(), definition.name(), epoch, changes));
         }
         output.takeIncrements().forEach(counts::add);
+    }
+
+    /** Reports the first record that is older than the retention of its topic. */
+    private void checkRetention(List<SourceRecord> records) {
+        if (progress.hasRetentionWarning()) {
+            return;
+        }
+        Map<Topic, Long> oldest = new HashMap<>();
+        for (int i = 0; i < records.size(); i++) {
+            if (records.get(i).timestampMillis() >= 0) {
+                oldest.merge(places.get(i).topic(), records.get(i).timestampMillis(), Math::min);
+            }
+        }
+        long now = group.plugin().clock().wallMillis();
+        for (Map.Entry<Topic, Long> each : oldest.entrySet()) {
+            String warning = OutputRetention.warning(each.getKey(), each.getValue(), now);
+            if (!warning.isEmpty()) {
+                LOG.warn("Connector {}: {}", definition.name(), warning);
+                progress.retentionWarning(warning);
+            }
+        }
     }
 
     private void write(List<SourceRecord> records, Map<String, @Nullable String> changes)

@@ -24,6 +24,7 @@ final class SinkProgress {
     private volatile List<SinkReader> readers = List.of();
     private volatile String delay = "";
     private volatile String orderWarning = "";
+    private volatile String retentionWarning = "";
 
     SinkProgress(TaskCounts counts, RejectedRecords rejected, SinkBacklog backlog) {
         this.backlog = backlog;
@@ -88,10 +89,22 @@ final class SinkProgress {
         return !orderWarning.isEmpty();
     }
 
+    /**
+     * Reports that a processor's output has expired. The warning stays until the task is replaced.
+     */
+    void retentionWarning(String warning) {
+        retentionWarning = warning;
+    }
+
+    boolean hasRetentionWarning() {
+        return !retentionWarning.isEmpty();
+    }
+
     /** Returns what the status shows if there is no error. May be empty. */
     String notice() {
         String waiting = delay;
-        return waiting.isEmpty() ? orderWarning : waiting;
+        String warning = hasRetentionWarning() ? retentionWarning : orderWarning;
+        return waiting.isEmpty() ? warning : waiting;
     }
 
     /** Returns the requested dead-letter replay, or null if there is none. */

@@ -128,7 +128,7 @@ final class SinkWork implements TaskThread.Work {
         this.kept = connector.keepsPositions(context.settings()) ? null : new SinkPositions(group);
         this.processor =
                 connector instanceof ProcessorConnector emitting
-                        ? new ProcessorCommit(group, emitting, context.epoch(), progress.counts())
+                        ? new ProcessorCommit(group, emitting, context.epoch(), progress)
                         : null;
         if (processor != null) {
             context.output(processor.output());

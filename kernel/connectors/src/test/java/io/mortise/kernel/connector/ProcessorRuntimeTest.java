@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -122,6 +123,29 @@ class ProcessorRuntimeTest {
                 .contains(
                         "mortise_connector_events_total{connector=\"p\",event=\"seen\",task=\"1\"}"
                                 + " 2.0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cleanup.policy, delete, true",
+        "cleanup.policy, compact, false",
+        "retention.ms, -1, false",
+        "retention.ms, 9000000000000, false",
+        "message.timestamp.type, LogAppendTime, false"
+    })
+    void warnsOfResultsThatRetentionWillDelete(String config, String value, boolean warns) {
+        node.topic("history", 1, Map.of(config, value));
+        var old = new SourceRecord("history", -1, 1_000, new byte[1], new byte[1], List.of(), null);
+        processor.beforeRecord = (_, output) -> output.emit(old);
+        node.append("in", 0, "1");
+        create(Map.of("to", "history"));
+        Await.until("all is written", () -> node.runtime.status("p").written() == 1);
+        String notice = node.await("p", State.RUNNING).lastError();
+        if (warns) {
+            assertThat(notice).contains("1970-01-01T00:00:01Z", "retention.ms of topic history");
+        } else {
+            assertThat(notice).isEmpty();
+        }
     }
 
     @Test

@@ -125,6 +125,31 @@ class HttpConnectorTest {
     }
 
     @Test
+    void masksCredentialsInHeaders() throws Exception {
+        String settings =
+                """
+                {"url": "%s", "header.Authorization": "t0ken4711", "header.api-key": "%s",
+                 "header.X-Shop": "north", "errors.tolerance": "all"}
+                """;
+        broker.connector("keyed", PLUGIN, "keyed", settings.formatted(receiver.url(), "k3y0815"));
+        broker.publish("keyed", "{");
+        ConnectorBroker.await(
+                () -> broker.status("keyed").path("rejected").asInt() == 1,
+                () -> "one is rejected");
+        assertThat(broker.request("GET", "/connectors/keyed", null).toString())
+                .contains("north", "422: asked with ***")
+                .doesNotContain("t0ken4711", "k3y0815");
+        assertThatThrownBy(
+                        () ->
+                                broker.connector(
+                                        "copied",
+                                        PLUGIN,
+                                        "keyed",
+                                        settings.formatted(receiver.url(), "***")))
+                .hasMessageContaining("header.api-key");
+    }
+
+    @Test
     void waitsAsLongAsTheServerAsks() throws Exception {
         receiver.status = 429;
         receiver.retryAfter = "3600";

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -165,7 +166,8 @@ public final class ConnectorSettings {
         boolean asWritten = connector instanceof AsWritten;
         SecretReferences.Resolved resolved = secrets.resolve(given);
         List<Setting> known = of(connector);
-        Redaction redaction = redaction(withFormatSecrets(known), resolved);
+        var names = new SettingNames(withFormatSecrets(known));
+        Redaction redaction = redaction(names, resolved);
         List<Setting> checked = known;
         if (asWritten) {
             checked = new ArrayList<>(ofBroker(connector));
@@ -195,9 +197,9 @@ public final class ConnectorSettings {
         result.faults().stream()
                 .filter(fault -> !isNamed(resolved.faults(), fault.setting()))
                 .forEach(faults::add);
-        for (Setting setting : withFormatSecrets(known)) {
-            if (setting.secret() && HIDDEN.equals(given.get(setting.name()))) {
-                faults.add(new SettingFault(setting.name(), STARS));
+        for (String name : new TreeSet<>(given.keySet())) {
+            if (names.isSecret(name) && HIDDEN.equals(given.get(name))) {
+                faults.add(new SettingFault(name, STARS));
             }
         }
         if (faults.isEmpty()) {
@@ -220,12 +222,11 @@ public final class ConnectorSettings {
         return Stream.concat(known.stream(), ConversionSettings.SECRETS.stream()).toList();
     }
 
-    private static Redaction redaction(List<Setting> known, SecretReferences.Resolved resolved) {
+    private static Redaction redaction(SettingNames names, SecretReferences.Resolved resolved) {
         Map<String, String> shown = new HashMap<>();
-        for (Setting setting : known) {
-            String value = resolved.values().get(setting.name());
-            if (setting.secret() && value != null) {
-                shown.put(value, HIDDEN);
+        for (Map.Entry<String, String> setting : resolved.values().entrySet()) {
+            if (names.isSecret(setting.getKey())) {
+                shown.put(setting.getValue(), HIDDEN);
             }
         }
         shown.putAll(resolved.references());

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The valid names of a connector's settings, including wildcard families. */
 final class SettingNames {
@@ -18,6 +19,12 @@ final class SettingNames {
 
     /** The maximum number of known names that an error message lists. */
     private static final int LISTED = 20;
+
+    /** Matches the members of a family that hold credentials, such as {@code header.api-key}. */
+    private static final Pattern CREDENTIAL =
+            Pattern.compile(
+                    "(password|passphrase|secret|token|credentials?|authorization|cookie|-auth|-key|api.?key)$",
+                    Pattern.CASE_INSENSITIVE);
 
     private static final String POSITIONS = "the broker keeps positions: leave it out";
     private static final String HISTORY = "the broker keeps the schema history: leave it out";
@@ -81,8 +88,11 @@ final class SettingNames {
 
     boolean isSecret(String name) {
         Setting known = exact.get(name);
-        Setting setting = known == null ? family(name) : known;
-        return setting != null && setting.secret();
+        if (known != null) {
+            return known.secret();
+        }
+        Setting family = family(name);
+        return family != null && (family.secret() || CREDENTIAL.matcher(name).find());
     }
 
     /** Returns the error message for an unknown setting, with a hint if there is one. */

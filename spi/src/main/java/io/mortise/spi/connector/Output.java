@@ -5,6 +5,7 @@ package io.mortise.spi.connector;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -56,6 +57,23 @@ public interface Output {
      * read, and no input has an open transaction. Can be true only in {@link SinkTask#flush}.
      */
     boolean caughtUp();
+
+    /**
+     * Returns how far the task is behind in one input: it has received all records that were stored
+     * there more than this many nanoseconds ago. The lag grows while a transaction is open there.
+     *
+     * @return {@link Long#MAX_VALUE} if it is unknown, as it is outside {@link SinkTask#flush}
+     */
+    default long lagNanos(SinkTask.SinkPartition partition) {
+        return caughtUp() ? 0 : Long.MAX_VALUE;
+    }
+
+    /**
+     * Asks for the next batch to come from the first of these inputs that has records, instead of
+     * from the merge by timestamp. A task uses this hint if its state grows while it waits for a
+     * partition. Records that are merged in append order keep that order.
+     */
+    default void prefer(List<SinkTask.SinkPartition> partitions) {}
 
     /**
      * Returns true in the last {@link SinkTask#flush} of a trial run. The task should then emit

@@ -5,7 +5,7 @@
  * decoded form, so this package does not depend on Netty.
  */
 @NullMarked
-@Version("0.2.5")
+@Version("0.2.6")
 @Export
 package io.mortise.spi.connector;
 

@@ -88,6 +88,7 @@ final class ProcessorCommit implements AutoCloseable {
                             + ": upgrade all nodes of the cluster");
         }
         output.take();
+        output.takePreferred();
         output.takeIncrements();
         places.clear();
         state.load(group.kept(epoch));

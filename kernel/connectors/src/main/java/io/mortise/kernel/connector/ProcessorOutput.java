@@ -5,6 +5,7 @@ package io.mortise.kernel.connector;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.connector.Output;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,8 @@ final class ProcessorOutput implements Output {
     private List<SourceRecord> emitted = new ArrayList<>();
     private long pendingBytes;
     private Input input = Input.MORE;
+    private @Nullable InputLag lag;
+    private List<SinkPartition> preferred = List.of();
 
     /** What follows the records that a task has received. */
     enum Input {
@@ -104,12 +107,23 @@ final class ProcessorOutput implements Output {
     }
 
     @Override
+    public long lagNanos(SinkPartition partition) {
+        return lag == null ? Long.MAX_VALUE : lag.nanos(partition);
+    }
+
+    @Override
+    public void prefer(List<SinkPartition> partitions) {
+        preferred = List.copyOf(partitions);
+    }
+
+    @Override
     public boolean endOfInput() {
         return input == Input.ENDED;
     }
 
     /** Calls a task's {@code flush} or {@code finish}, during which it can ask what follows. */
-    void flush(Callable<?> flush, Input following) throws Exception {
+    void flush(Callable<?> flush, Input following, @Nullable InputLag inputLag) throws Exception {
+        lag = inputLag;
         input = following;
         try {
             if (flush.call() != null) {
@@ -117,7 +131,15 @@ final class ProcessorOutput implements Output {
             }
         } finally {
             input = Input.MORE;
+            lag = null;
         }
+    }
+
+    /** Removes and returns the partitions that the task wants to receive next. */
+    List<SinkPartition> takePreferred() {
+        List<SinkPartition> taken = preferred;
+        preferred = List.of();
+        return taken;
     }
 
     /** Removes and returns the increments, by counter. */

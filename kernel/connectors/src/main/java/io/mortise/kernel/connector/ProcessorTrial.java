@@ -80,7 +80,7 @@ final class ProcessorTrial {
     }
 
     private List<RecordPreview> flush(SinkTask task, Input following) throws Exception {
-        output.flush(task::flush, following);
+        output.flush(task::flush, following, null);
         state.applyChanges();
         List<SourceRecord> emitted = output.take();
         List<RecordPreview> previews = new ArrayList<>();

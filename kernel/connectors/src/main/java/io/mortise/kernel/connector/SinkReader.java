@@ -168,6 +168,17 @@ final class SinkReader {
         return true;
     }
 
+    /**
+     * Adds records as {@link #take} does, unless the partition has stamped records, which only a
+     * merge may take. Returns true if it added any.
+     */
+    boolean takeUnstamped(SinkBatch batch) throws ReadRefusedException, IOException {
+        if (lastStamp == OrderStamp.NONE && needsRead()) {
+            read();
+        }
+        return lastStamp == OrderStamp.NONE && hasNext() && take(batch);
+    }
+
     /** Returns true if a decoded record is waiting. */
     boolean hasNext() {
         return taken < waiting.size();

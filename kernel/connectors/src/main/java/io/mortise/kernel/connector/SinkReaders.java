@@ -41,6 +41,9 @@ final class SinkReaders implements AutoCloseable {
 
     private static final int MIN_FETCH_BYTES = 16 << 10;
 
+    /** Limits how far a preferred partition can get ahead of the others. */
+    private static final int MAX_PREFERRED_RECORDS = 500;
+
     private final TaskGroup group;
     private final TaskThread thread;
     private final boolean keptHere;
@@ -54,6 +57,8 @@ final class SinkReaders implements AutoCloseable {
     private final int mostRecords;
     private final long lingerNanos;
     private final List<SinkReader> readers = new ArrayList<>();
+    private final Map<SinkPartition, SinkReader> byName = new HashMap<>();
+    private final InputLag lag;
     private final SinkBacklog backlog;
     private final List<Registration> registrations = new ArrayList<>();
 
@@ -86,6 +91,7 @@ final class SinkReaders implements AutoCloseable {
         var connector = (SinkConnector) group.connector();
         this.processor = connector instanceof ProcessorConnector;
         this.merged = processor || connector.replacesRows(group.settings().connector());
+        this.lag = new InputLag(processor ? readers : List.of(), group.plugin().clock());
         this.selection = new SinkSelection(group);
         Settings broker = group.settings().broker();
         this.mostRecords = (int) broker.integer(ConnectorSettings.BATCH_RECORDS);
@@ -127,6 +133,7 @@ final class SinkReaders implements AutoCloseable {
             together.computeIfAbsent(turnOf(reader), _ -> new ArrayList<>()).add(reader);
             added.add(reader);
             readers.add(reader);
+            byName.put(reader.name(), reader);
             backlog.track(partition, reader.neededFrom());
             registrations.add(
                     partition.onAdvance(
@@ -191,8 +198,31 @@ final class SinkReaders implements AutoCloseable {
         return readers;
     }
 
-    /** Reads a batch. If it is neither empty nor full, waits up to the linger time for more. */
-    SinkBatch gather(long maxBytes) throws RetriableException, IOException {
+    InputLag lag() {
+        return lag;
+    }
+
+    /**
+     * Reads a batch.
+     *
+     * @param preferred see {@link io.mortise.spi.connector.Output#prefer}
+     */
+    SinkBatch gather(long maxBytes, List<SinkPartition> preferred)
+            throws RetriableException, IOException {
+        lag.beforeRead();
+        for (SinkPartition name : preferred) {
+            SinkReader reader = byName.get(name);
+            var batch = new SinkBatch(Math.min(mostRecords, MAX_PREFERRED_RECORDS), maxBytes);
+            if (reader != null && reader.takeUnstamped(batch)) {
+                caughtUp = false;
+                return batch;
+            }
+        }
+        return gatherInTurns(maxBytes);
+    }
+
+    /** If the batch is neither empty nor full, waits up to the linger time for more. */
+    private SinkBatch gatherInTurns(long maxBytes) throws RetriableException, IOException {
         SinkBatch batch = new SinkBatch(mostRecords, maxBytes);
         fill(batch);
         if (lingerNanos > 0 && !batch.records().isEmpty()) {

@@ -414,7 +414,10 @@ final class SinkWork implements TaskThread.Work {
 
     /** Writes and flushes up to one batch. Returns false if there was no progress. */
     private boolean step(boolean replaying, RowOrderCheck orderCheck) throws Exception {
-        SinkBatch batch = readers.gather(task.maxBatchBytes());
+        SinkBatch batch =
+                readers.gather(
+                        task.maxBatchBytes(),
+                        processor == null ? List.of() : processor.output().takePreferred());
         if (divergence != null) {
             divergence.requireSameEpochs();
         }
@@ -427,6 +430,7 @@ final class SinkWork implements TaskThread.Work {
                 put(inDoubt);
             }
         }
+        readers.lag().afterPut();
         Map<SinkPartition, Long> safe =
                 flush(task::flush, readers.caughtUp() ? Input.CAUGHT_UP : Input.MORE, null);
         if (safe == null) {
@@ -458,7 +462,7 @@ final class SinkWork implements TaskThread.Work {
         }
         thread.call(
                 () -> {
-                    processor.output().flush(flush, following);
+                    processor.output().flush(flush, following, readers.lag());
                     processor.commit(readers.positionsAfter(processed));
                     return true;
                 });

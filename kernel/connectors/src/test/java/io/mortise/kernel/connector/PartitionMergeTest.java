@@ -150,6 +150,15 @@ class PartitionMergeTest {
     }
 
     @Test
+    void stampedRecordsCannotBypassTheMerge() throws Exception {
+        publish(0, "paid");
+        scheduler.advanceNanos(TimeUnit.SECONDS.toNanos(1));
+        var reader = new SinkReader(partition(0), true, scheduler, LogPosition.at(0), null);
+        assertThat(reader.takeUnstamped(new SinkBatch(1))).isFalse();
+        assertThat(reader.hasNext()).isTrue();
+    }
+
+    @Test
     void aTimestampInTheFutureDoesNotHoldBackStampedRecords() throws Exception {
         produce(1, 3_600_000);
         publish(1, "paid");

@@ -16,6 +16,7 @@ import io.mortise.spi.TenantId;
 import io.mortise.spi.connector.Output;
 import io.mortise.spi.connector.PartialWriteException;
 import io.mortise.spi.connector.RetriableException;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.testing.Await;
 
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -146,6 +148,37 @@ class ProcessorRuntimeTest {
         } else {
             assertThat(notice).isEmpty();
         }
+    }
+
+    @Test
+    void theLagOfAPartitionIsKnownOnceItsBacklogIsReceived() {
+        List<List<Integer>> known = new CopyOnWriteArrayList<>();
+        processor.onFlush =
+                output ->
+                        known.add(
+                                Stream.of(0, 1)
+                                        .filter(
+                                                it ->
+                                                        output.lagNanos(new SinkPartition("in", it))
+                                                                < Long.MAX_VALUE)
+                                        .toList());
+        node.appendAt(1, "in", 0, "1", "2");
+        node.appendAt(2, "in", 1, "3", "4");
+        create(Map.of("signature", "a", "batch.max.records", "1"));
+        awaitPosition("in-1", 2);
+        assertThat(List.copyOf(known).subList(0, 4))
+                .isEqualTo(List.of(List.of(), List.of(0), List.of(0), List.of(0, 1)));
+    }
+
+    @Test
+    void aPreferredPartitionOvertakesTheMergeUntilItIsEmpty() {
+        processor.onFlush = output -> output.prefer(List.of(new SinkPartition("in", 1)));
+        node.appendAt(1, "in", 0, "1", "2");
+        node.appendAt(2, "in", 1, "3", "4");
+        create(Map.of("batch.max.records", "1"));
+        awaitPosition("in-0", 2);
+        awaitPosition("in-1", 2);
+        assertThat(node.texts("out")).containsExactly("1", "3", "4", "2");
     }
 
     @Test

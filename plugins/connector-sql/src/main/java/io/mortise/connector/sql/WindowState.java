@@ -133,14 +133,35 @@ final class WindowState {
         return updates;
     }
 
-    /**
-     * Applies the result of {@link #prepare}.
-     *
-     * @throws IllegalStateException if the state becomes too large
-     */
+    /** Applies the result of {@link #prepare}. The caller must then {@link #enforceLimit}. */
     void apply(List<Update> updates) {
         for (Update update : updates) {
             changed.add(put(update));
+        }
+    }
+
+    boolean isHalfFull() {
+        return bytes > MAX_BYTES / 2;
+    }
+
+    /** Returns the start of the oldest open window, or 0 if there is none. */
+    long firstStartMillis() {
+        return windows.isEmpty() ? 0 : windows.firstKey();
+    }
+
+    /** Returns the start of the newest open window, or 0 if there is none. */
+    long lastStartMillis() {
+        return windows.isEmpty() ? 0 : windows.lastKey();
+    }
+
+    /**
+     * While the state is too large, closes the oldest window if it has ended by a time.
+     *
+     * @throws IllegalStateException if the state remains too large
+     */
+    void enforceLimit(long timeMillis, Consumer<GroupRow> results) {
+        while (bytes > MAX_BYTES && windows.firstKey() + spec.sizeMillis() <= timeMillis) {
+            closeUntil(windows.firstKey() + spec.sizeMillis(), results);
         }
         if (bytes > MAX_BYTES) {
             throw new IllegalStateException(

@@ -40,6 +40,11 @@ final class WindowTask extends RecordProcessor {
     /** Null while the task is stopped. */
     private @Nullable WindowState state;
 
+    private @Nullable PartitionTimes partitionTimes;
+
+    /** A time that some partition had reached before the start, as the stored windows show. */
+    private long restoredMillis;
+
     private boolean aggregatedSinceFlush;
     private long quietSinceNanos;
     private long lastCaughtUpNanos;
@@ -58,6 +63,8 @@ final class WindowTask extends RecordProcessor {
     @Override
     public Map<SinkPartition, Long> start(List<SinkPartition> partitions) {
         state = new WindowState(spec, query.aggregates(), context.output());
+        partitionTimes = new PartitionTimes(partitions, spec.graceMillis(), clock);
+        restoredMillis = Math.min(state.lastStartMillis(), clock.wallMillis());
         quietSinceNanos = clock.nanoTime();
         lastCaughtUpNanos = quietSinceNanos;
         previousFlushMillis = clock.wallMillis();
@@ -93,11 +100,14 @@ final class WindowTask extends RecordProcessor {
         // Nothing rejects the record from here on. Its time is capped, so that one device
         // with a fast clock does not close the windows of all others.
         long cap = record.timestampMillis() < 0 ? now : Math.min(now, record.timestampMillis());
-        windows.advance(Math.min(time, cap) - spec.graceMillis(), results);
+        PartitionTimes times = requireNonNull(partitionTimes);
+        times.observe(record, Math.min(time, cap));
         for (Aggregate.Partial partial : displaced) {
             discard(partial);
         }
         windows.apply(updates);
+        windows.advance(times.commonMillis() - spec.graceMillis(), results);
+        windows.enforceLimit(leadingMillis(times) - spec.graceMillis(), results);
         aggregatedSinceFlush |= !updates.isEmpty();
     }
 
@@ -123,6 +133,9 @@ final class WindowTask extends RecordProcessor {
     public @Nullable Map<SinkPartition, Long> flush() {
         WindowState windows = requireNonNull(state);
         Output output = context.output();
+        PartitionTimes times = requireNonNull(partitionTimes);
+        times.expireWaits(output);
+        windows.advance(times.commonMillis() - spec.graceMillis(), results);
         if (output.caughtUp()) {
             lastCaughtUpNanos = clock.nanoTime();
         }
@@ -137,13 +150,32 @@ final class WindowTask extends RecordProcessor {
         }
         aggregatedSinceFlush = false;
         previousFlushMillis = clock.wallMillis();
+        if (windows.isHalfFull()) {
+            output.prefer(laggards(windows, times));
+        }
         windows.save();
         return null;
+    }
+
+    /**
+     * Returns the partitions that are in the older half of the open windows, and more than a window
+     * and its grace behind. The merge by timestamp might not reach them before the state is full.
+     */
+    private List<SinkPartition> laggards(WindowState windows, PartitionTimes times) {
+        long leading = leadingMillis(times);
+        long middle = (windows.firstStartMillis() + leading) / 2;
+        return times.before(Math.min(middle, leading - spec.sizeMillis() - spec.graceMillis()));
+    }
+
+    /** Returns the time of the partition that is furthest ahead. */
+    private long leadingMillis(PartitionTimes times) {
+        return Math.max(times.highestMillis(), restoredMillis);
     }
 
     @Override
     public void stop() {
         state = null;
+        partitionTimes = null;
     }
 
     private long time(InputRow row, long nowMillis) {

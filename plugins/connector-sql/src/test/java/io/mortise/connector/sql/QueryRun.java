@@ -12,6 +12,7 @@ import io.mortise.spi.connector.Output;
 import io.mortise.spi.connector.Settings;
 import io.mortise.spi.connector.SinkRecord;
 import io.mortise.spi.connector.SinkTask;
+import io.mortise.spi.connector.SinkTask.SinkPartition;
 import io.mortise.spi.connector.SourceRecord;
 import io.mortise.spi.connector.TaskContext;
 import io.mortise.spi.plugin.PluginContext;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Runs a query's task with a fake clock, and commits its output in memory. */
 final class QueryRun implements TaskContext, Output {
@@ -37,6 +39,8 @@ final class QueryRun implements TaskContext, Output {
     private final List<String> increments = new ArrayList<>();
     private Map<String, String> pendingState = new HashMap<>();
     private Map<String, String> state = Map.of();
+    private List<SinkPartition> partitions = List.of(new SinkPartition("factory", 2));
+    private List<SinkPartition> preferred = List.of();
     private boolean caughtUp;
     private boolean ended;
 
@@ -86,6 +90,7 @@ final class QueryRun implements TaskContext, Output {
     }
 
     QueryRun commit() throws Exception {
+        preferred = List.of();
         assertThat(task.flush()).isNull();
         committed.addAll(pending);
         pending.clear();
@@ -115,7 +120,31 @@ final class QueryRun implements TaskContext, Output {
         task.stop();
         pending.clear();
         pendingState = new HashMap<>(state);
-        task.start(List.of());
+        task.start(partitions);
+    }
+
+    /** Restarts the task with another number of partitions. */
+    QueryRun partitions(int count) throws Exception {
+        partitions =
+                IntStream.range(0, count).mapToObj(it -> new SinkPartition("factory", it)).toList();
+        restart();
+        return this;
+    }
+
+    /** Restarts the task with a stored state. */
+    void restore(Map<String, String> stored) throws Exception {
+        state = stored;
+        restart();
+    }
+
+    /** Returns the partitions that the task asked for in its last flush. */
+    List<Integer> preferred() {
+        return preferred.stream().map(SinkPartition::partition).toList();
+    }
+
+    @Override
+    public void prefer(List<SinkPartition> wanted) {
+        preferred = wanted;
     }
 
     List<SourceRecord> records() {

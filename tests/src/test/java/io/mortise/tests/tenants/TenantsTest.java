@@ -610,4 +610,35 @@ class TenantsTest {
                 .contains("warning: tenant 'third' is not isolated");
         call(admin, 200, "GET", "/topics/news?tenant=third", "");
     }
+
+    @Test
+    void aNewPasswordNeverHasTheRightsThatItsRequestWithdraws() throws Exception {
+        tenant("vault");
+        command(0, "topic create keys --tenant vault");
+        command(0, "acl add --deny --tenant vault --user-group guests keys");
+        String put = "PUT /users/eve@vault?tenant=vault";
+        asOwner(broker, 200, put, "{'password': 'earlier', 'role': 'reader'}");
+        var changed = new CompletableFuture<Void>();
+        var checked = new CompletableFuture<Void>();
+        CompletableFuture<Void> request;
+
+        // The listener holds the metadata thread at the change of the password.
+        try (var _ =
+                broker.broker()
+                        .security()
+                        .onRevoked(
+                                _ -> {
+                                    changed.complete(null);
+                                    checked.join();
+                                })) {
+            String body = "{'password': 'eve@vault-secret', 'groups': ['guests']}";
+            request = CompletableFuture.runAsync(() -> asOwner(broker, 200, put, body));
+            changed.get(60, SECONDS);
+
+            call(new Account("eve@vault", "vault"), 403, "GET", "/topics/keys", "");
+        } finally {
+            checked.complete(null);
+        }
+        request.get(60, SECONDS);
+    }
 }

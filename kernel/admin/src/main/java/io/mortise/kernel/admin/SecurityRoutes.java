@@ -10,6 +10,7 @@ import io.mortise.kernel.config.RuleValidator;
 import io.mortise.kernel.security.AccessRules;
 import io.mortise.kernel.security.BrokerSecurity;
 import io.mortise.kernel.security.Roles;
+import io.mortise.kernel.security.UserChange;
 import io.mortise.kernel.security.UsersFileWarnings;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
@@ -32,7 +33,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** {@code /users} and {@code /rules}. Stored credentials are never returned. */
@@ -167,22 +167,24 @@ public final class SecurityRoutes {
         }
         StoredCredential newer =
                 password ? StoredCredential.parse(credential(body, user, answer)) : null;
+        UserChange change = security.changeUser(call.tenant(), name);
         if (password || signing) {
-            UnaryOperator<@Nullable StoredCredential> change =
+            change.credential(
                     now -> {
                         StoredCredential next = now == null ? StoredCredential.NONE : now;
                         next = newer == null ? next : next.withPasswordOf(newer);
                         return signing ? next.withSigningSecret(secret) : next;
-                    };
-            users.update(call.tenant(), name, change).toCompletableFuture().join();
+                    });
         }
         if (body.mentions("role")) {
-            roles.give(call.tenant(), name, role).toCompletableFuture().join();
+            change.role(role);
         }
+        if (groups != null) {
+            change.groups(groups);
+        }
+        change.commit().toCompletableFuture().join();
         answer.put("first", open);
         if (groups != null) {
-            var principal = new Principal(call.tenant(), name, false);
-            security.memberships().assign(principal, groups).toCompletableFuture().join();
             withWarning(answer, warnings.groupsChanged(call.tenant(), name, groups));
         }
         return withWarning(

@@ -20,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -71,6 +72,10 @@ public final class Metadata implements AutoCloseable {
     @FunctionalInterface
     public interface Listener {
         void changed(MetadataImage before, MetadataImage after, List<MetadataRecord> records);
+
+        /** Called before {@link #changed}, while readers of the image cannot see the change yet. */
+        default void changing(
+                MetadataImage before, MetadataImage after, List<MetadataRecord> records) {}
     }
 
     private final MetadataLog log;
@@ -126,6 +131,21 @@ public final class Metadata implements AutoCloseable {
     public <T> CompletionStage<T> change(Decision<T> decision) {
         String fault = broken;
         return fault == null ? commands.submit(limited(decision)) : unavailable(fault);
+    }
+
+    /**
+     * Submits several decisions as one {@linkplain #change command}. Each sees the changes of those
+     * before it, and a refusal by one of them changes nothing.
+     */
+    public CompletionStage<Void> changeAll(List<Decision<Void>> decisions) {
+        return change(
+                now -> {
+                    List<MetadataRecord> records = new ArrayList<>();
+                    for (Decision<Void> decision : decisions) {
+                        records.addAll(decision.decide(Replay.apply(now, records)).records());
+                    }
+                    return Change.of(records);
+                });
     }
 
     /** Completes with a turn in which no other command changes the image. */
@@ -225,11 +245,9 @@ public final class Metadata implements AutoCloseable {
         applying.lock();
         try {
             MetadataImage now = image;
-            notifyListener(
-                    listener,
-                    MetadataImage.EMPTY,
-                    now,
-                    ImageRecords.between(MetadataImage.EMPTY, now));
+            List<MetadataRecord> records = ImageRecords.between(MetadataImage.EMPTY, now);
+            notifyListener(listener::changing, MetadataImage.EMPTY, now, records);
+            notifyListener(listener, MetadataImage.EMPTY, now, records);
             listeners.add(listener);
         } finally {
             applying.unlock();
@@ -335,6 +353,9 @@ public final class Metadata implements AutoCloseable {
         applying.lock();
         try {
             MetadataImage before = image;
+            for (Listener listener : listeners) {
+                notifyListener(listener::changing, before, after, records);
+            }
             image = after;
             for (Listener listener : listeners) {
                 notifyListener(listener, before, after, records);

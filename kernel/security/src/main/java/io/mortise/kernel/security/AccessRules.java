@@ -4,6 +4,7 @@ package io.mortise.kernel.security;
 
 import io.mortise.kernel.metadata.Metadata;
 import io.mortise.kernel.metadata.Metadata.Change;
+import io.mortise.kernel.metadata.MetadataImage;
 import io.mortise.kernel.metadata.MetadataRecord;
 import io.mortise.kernel.metadata.MetadataRecord.RulePut;
 import io.mortise.kernel.metadata.MetadataRecord.RuleRemoved;
@@ -85,28 +86,30 @@ public final class AccessRules {
     /** Removes and adds rules atomically. Skips rules that are already absent or present. */
     public CompletionStage<Void> change(
             Collection<AccessRule> removed, Collection<AccessRule> added) {
-        return metadata.change(
-                image -> {
-                    Set<String> stay = new HashSet<>();
-                    added.forEach(rule -> stay.add(rule.id()));
-                    List<MetadataRecord> records = new ArrayList<>();
-                    for (AccessRule rule : removed) {
-                        if (image.rules().find(rule.id()) != null && !stay.contains(rule.id())) {
-                            records.add(new RuleRemoved(rule.id()));
-                        }
-                    }
-                    int rules = image.rules().size() - records.size();
-                    for (AccessRule rule : added) {
-                        if (!rule.equals(image.rules().find(rule.id()))) {
-                            records.add(record(rule));
-                            rules++;
-                        }
-                    }
-                    if (rules > MAX_RULES) {
-                        throw tooMany();
-                    }
-                    return Change.of(records);
-                });
+        return metadata.change(image -> change(image, removed, added));
+    }
+
+    Change<Void> change(
+            MetadataImage image, Collection<AccessRule> removed, Collection<AccessRule> added) {
+        Set<String> stay = new HashSet<>();
+        added.forEach(rule -> stay.add(rule.id()));
+        List<MetadataRecord> records = new ArrayList<>();
+        for (AccessRule rule : removed) {
+            if (image.rules().find(rule.id()) != null && !stay.contains(rule.id())) {
+                records.add(new RuleRemoved(rule.id()));
+            }
+        }
+        int rules = image.rules().size() - records.size();
+        for (AccessRule rule : added) {
+            if (!rule.equals(image.rules().find(rule.id()))) {
+                records.add(record(rule));
+                rules++;
+            }
+        }
+        if (rules > MAX_RULES) {
+            throw tooMany();
+        }
+        return Change.of(records);
     }
 
     private static RefusedException tooMany() {

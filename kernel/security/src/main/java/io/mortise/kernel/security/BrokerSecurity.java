@@ -47,6 +47,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.StampedLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -72,6 +73,10 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private final List<RevocationListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong version = new AtomicLong();
     private final Registration following;
+
+    /** Held for writing while the rules and the groups of one change are applied. */
+    private final StampedLock changing = new StampedLock();
+
     private volatile RuleBook rules;
     private volatile BiConsumer<Executor, Runnable> whenCurrent = (_, login) -> login.run();
     private volatile Predicate<String> readOnlyTopics = _ -> false;
@@ -125,7 +130,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         (executor, login) -> whenCurrent.accept(executor, login));
         this.remembered = logins.remembered();
         this.rules = new RuleBook(metadata.image());
-        this.following = metadata.onChange(this::follow);
+        this.following = metadata.onChange(new Follower());
     }
 
     /**
@@ -155,6 +160,11 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     /** Returns the groups of the users. */
     public Memberships memberships() {
         return memberships;
+    }
+
+    /** Starts an atomic change of a stored user. */
+    public UserChange changeUser(TenantId tenant, String name) {
+        return new UserChange(metadata, memberships, new Principal(tenant, name, false));
     }
 
     AuthenticatorChain chain() {
@@ -249,13 +259,36 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         if (principal.isBroker()) {
             return true;
         }
+        long stamp = changing.tryOptimisticRead();
+        RuleBook book = rules;
         Membership membership = memberships.use(principal);
+        if (!changing.validate(stamp)) {
+            stamp = changing.readLock();
+            try {
+                book = rules;
+                membership = memberships.use(principal);
+            } finally {
+                changing.unlockRead(stamp);
+            }
+        }
         if (membership == null) {
-            return rules.allowed(principal, List.of(), host, client, operation, type, name);
+            return book.allowed(principal, List.of(), host, client, operation, type, name);
         }
         return !membership.revoked()
-                && rules.allowed(
+                && book.allowed(
                         principal, membership.groups(), host, client, operation, type, name);
+    }
+
+    /** The rules and a user's groups, as of the same change. */
+    private record Grants(RuleBook rules, List<String> groups) {}
+
+    private Grants grants(Principal user) {
+        long stamp = changing.readLock();
+        try {
+            return new Grants(rules, memberships.groups(user));
+        } finally {
+            changing.unlockRead(stamp);
+        }
     }
 
     /**
@@ -264,11 +297,12 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      */
     public boolean allowedOnTopics(
             Principal principal, String host, Operation operation, String prefix) {
+        MetadataImage image = metadata.image();
         return principal.isBroker()
                 || TopicPrefixRules.allow(
-                        metadata.image().rules().values(),
+                        image.rules().values(),
                         principal,
-                        memberships.groups(principal),
+                        Membership.groups(image, principal),
                         host,
                         operation,
                         prefix);
@@ -281,10 +315,10 @@ public final class BrokerSecurity implements Security, AutoCloseable {
             Operation operation,
             ResourceType type,
             Predicate<AccessRule> counted) {
+        Grants grants = grants(principal);
         return principal.isBroker()
                 ? null
-                : rules.denials(
-                        principal, memberships.groups(principal), host, operation, type, counted);
+                : grants.rules.denials(principal, grants.groups, host, operation, type, counted);
     }
 
     @Override
@@ -391,12 +425,61 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     // ---- metadata changes, on the metadata thread
 
-    private void follow(MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
-        boolean rulesChanged = before.users().isEmpty() != after.users().isEmpty();
-        Set<Principal> revoked = new HashSet<>();
+    /**
+     * Applies rights before the image shows a change, so that a new user or password cannot log in
+     * with the earlier rights. Revokes logins afterwards, so that they cannot be repeated.
+     */
+    private final class Follower implements Metadata.Listener {
+        private final Set<Principal> revoked = new HashSet<>();
+
+        @Override
+        public void changing(
+                MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
+            revoked.clear();
+            // A user who is being removed must not escape the denials of its groups.
+            for (MetadataRecord record : records) {
+                if (record instanceof UserRemoved it) {
+                    removed(new TenantId(it.tenant()), it.name(), true);
+                }
+            }
+            applyRights(before, after, records, revoked);
+        }
+
+        @Override
+        public void changed(
+                MetadataImage before, MetadataImage after, List<MetadataRecord> records) {
+            applyUsers(before, after, records, revoked);
+        }
+    }
+
+    private void applyRights(
+            MetadataImage before,
+            MetadataImage after,
+            List<MetadataRecord> records,
+            Set<Principal> revoked) {
+        boolean rulesChanged =
+                before.users().isEmpty() != after.users().isEmpty()
+                        || records.stream()
+                                .anyMatch(it -> it instanceof RulePut || it instanceof RuleRemoved);
+        RuleBook next = rulesChanged ? new RuleBook(after) : rules;
+        long stamp = changing.writeLock();
+        try {
+            rules = next;
+            if (memberships.apply(records, revoked) || rulesChanged) {
+                version.incrementAndGet();
+            }
+        } finally {
+            changing.unlockWrite(stamp);
+        }
+    }
+
+    private void applyUsers(
+            MetadataImage before,
+            MetadataImage after,
+            List<MetadataRecord> records,
+            Set<Principal> revoked) {
         for (MetadataRecord record : records) {
             switch (record) {
-                case RulePut _, RuleRemoved _ -> rulesChanged = true;
                 case UserPut it -> userChanged(it.tenant(), it.name(), before, after, revoked);
                 case UserRemoved it -> userChanged(it.tenant(), it.name(), before, after, revoked);
                 case DefinitionPut it when it.plugin().equals(Membership.OWNER) ->
@@ -409,12 +492,6 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                     "Access control is active because users or rules exist: clients may do only"
                             + " what a rule allows. Clients without credentials {}.",
                     anonymous ? "act as User:ANONYMOUS" : "are refused");
-        }
-        if (rulesChanged) {
-            rules = new RuleBook(after);
-        }
-        if (memberships.apply(records, revoked) || rulesChanged) {
-            version.incrementAndGet();
         }
         if (!revoked.isEmpty()) {
             chain.forget(revoked);
@@ -524,7 +601,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     /** Returns the rules that allow or deny a principal to read topics. */
     public List<AccessRule> readRules(Principal principal) {
-        return rules.readRules(principal, memberships.groups(principal));
+        Grants grants = grants(principal);
+        return grants.rules.readRules(principal, grants.groups);
     }
 
     /** Returns true if the user has been removed since this service was created. */
@@ -539,7 +617,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
 
     /** Returns true if there is neither a user nor a rule, so that clients may do everything. */
     public boolean isOpen() {
-        return isOpen(metadata.image());
+        return rules.isOpen();
     }
 
     private static boolean isOpen(MetadataImage image) {

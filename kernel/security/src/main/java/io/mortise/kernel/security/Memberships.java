@@ -146,18 +146,22 @@ public final class Memberships {
 
     /** Replaces the groups of a stored user. */
     public CompletionStage<Void> assign(Principal user, Collection<String> groups) {
-        return metadata.change(
-                image -> {
-                    Membership wanted = Membership.of(check(groups), Membership.STORED);
-                    if (!isStored(image, user)) {
-                        throw new RefusedException(
-                                Reason.UNKNOWN_RESOURCE, "there is no user '" + user.name() + "'");
-                    }
-                    return Change.of(
-                            groups.isEmpty()
-                                    ? Membership.removal(image, user)
-                                    : records(image, user, wanted));
-                });
+        return metadata.change(assigning(user, groups));
+    }
+
+    /** Returns the decision of {@link #assign}. */
+    Metadata.Decision<Void> assigning(Principal user, Collection<String> groups) {
+        return image -> {
+            Membership wanted = Membership.of(check(groups), Membership.STORED);
+            if (!isStored(image, user)) {
+                throw new RefusedException(
+                        Reason.UNKNOWN_RESOURCE, "there is no user '" + user.name() + "'");
+            }
+            return Change.of(
+                    groups.isEmpty()
+                            ? Membership.removal(image, user)
+                            : records(image, user, wanted));
+        };
     }
 
     /**

@@ -106,21 +106,25 @@ public final class MetadataUsers implements UserStore {
     @Override
     public CompletionStage<Void> update(
             TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
-        return metadata.change(
-                image -> {
-                    StoredUser user = image.users().find(new UserKey(tenant, name));
-                    StoredCredential was =
-                            user == null ? null : StoredCredential.parse(user.credential());
-                    StoredCredential next = change.apply(was);
-                    if (Objects.equals(was, next)) {
-                        return Change.of(List.of());
-                    }
-                    MetadataRecord record =
-                            next == null
-                                    ? new UserRemoved(tenant.name(), name)
-                                    : record(image, new StoredUser(tenant, name, next.text()));
-                    return change(image, tenant, name, record);
-                });
+        return metadata.change(updating(tenant, name, change));
+    }
+
+    /** Returns the decision of {@link #update}. */
+    Metadata.Decision<Void> updating(
+            TenantId tenant, String name, UnaryOperator<@Nullable StoredCredential> change) {
+        return image -> {
+            StoredUser user = image.users().find(new UserKey(tenant, name));
+            StoredCredential was = user == null ? null : StoredCredential.parse(user.credential());
+            StoredCredential next = change.apply(was);
+            if (Objects.equals(was, next)) {
+                return Change.of(List.of());
+            }
+            MetadataRecord record =
+                    next == null
+                            ? new UserRemoved(tenant.name(), name)
+                            : record(image, new StoredUser(tenant, name, next.text()));
+            return change(image, tenant, name, record);
+        };
     }
 
     /** A user who is created or removed does not keep the groups that the name had before. */

@@ -3,6 +3,7 @@
 package io.mortise.kernel.security;
 
 import io.mortise.kernel.config.Role;
+import io.mortise.kernel.metadata.Metadata;
 import io.mortise.spi.TenantId;
 import io.mortise.spi.security.AccessRule;
 
@@ -12,7 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Derives users' roles from the access rules, and assigns roles. Thread-safe. */
 public final class Roles {
@@ -29,18 +30,20 @@ public final class Roles {
     }
 
     /**
-     * Replaces a user's role atomically, and keeps the user's other rules.
+     * Returns the decision that replaces a user's role, and keeps the user's other rules.
      *
      * @param role the new role, or null for none
-     * @throws IllegalArgumentException as {@link Role#rules} does
      */
-    public CompletionStage<Void> give(TenantId tenant, String user, @Nullable Role role) {
-        List<AccessRule> earlier =
-                held(tenant, user).stream()
-                        .flatMap(it -> it.rules(tenant, user).stream())
-                        .distinct()
-                        .toList();
-        return rules.change(earlier, role == null ? List.of() : role.rules(tenant, user));
+    Metadata.Decision<Void> giving(TenantId tenant, String user, @Nullable Role role) {
+        return image -> {
+            List<AccessRule> earlier =
+                    held(tenant, user, id -> image.rules().find(id) != null).stream()
+                            .flatMap(it -> it.rules(tenant, user).stream())
+                            .distinct()
+                            .toList();
+            return rules.change(
+                    image, earlier, role == null ? List.of() : role.rules(tenant, user));
+        };
     }
 
     /**
@@ -56,10 +59,14 @@ public final class Roles {
     }
 
     private List<Role> held(TenantId tenant, String user) {
+        return held(tenant, user, id -> rules.find(id) != null);
+    }
+
+    private static List<Role> held(TenantId tenant, String user, Predicate<String> ruleExists) {
         List<Role> held = new ArrayList<>();
         try {
             for (Role role : Role.values()) {
-                if (role.rules(tenant, user).stream().allMatch(it -> rules.find(it.id()) != null)) {
+                if (role.rules(tenant, user).stream().map(AccessRule::id).allMatch(ruleExists)) {
                     held.add(role);
                 }
             }

@@ -179,6 +179,11 @@ final class RuleBook {
                 && (operations & Operations.bit(Operation.READ)) != 0;
     }
 
+    /** Returns true if there is neither a user nor a rule. */
+    boolean isOpen() {
+        return open;
+    }
+
     /** Returns true if any rule refers to the client id. */
     boolean usesClientIds() {
         return usesClientIds;

@@ -15,6 +15,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.mortise.kernel.config.ClientResources;
+import io.mortise.kernel.config.Role;
 import io.mortise.kernel.metadata.FeatureLevel;
 import io.mortise.kernel.metadata.LocalMetadataLog;
 import io.mortise.kernel.metadata.Metadata;
@@ -33,6 +34,7 @@ import io.mortise.spi.security.GroupSource;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
+import io.mortise.spi.security.StoredCredential;
 import io.mortise.spi.testing.FakeScheduler;
 import io.mortise.spi.testing.TestMetrics;
 import io.mortise.spi.testing.VolatileFileLayer;
@@ -510,5 +512,26 @@ class GroupsTest extends SecurityFixture {
         assertThat(byCertificate("default", "old")).isEqualTo("refused");
         assertThat(byCertificate("default", "new")).isEqualTo("new");
         assertThat(byCertificate("acme", "old")).isEqualTo("old");
+    }
+
+    @Test
+    void aNewUserHasItsRoleAndGroupsAsSoonAsItIsVisible() {
+        rule(DENY, "Group:guests", LITERAL, "orders", READ);
+        List<List<Boolean>> seen = new ArrayList<>();
+        metadata.onChange(
+                (_, _, _) -> {
+                    if (users.find("bob") != null) {
+                        seen.add(List.of(may(BOB, READ, "news"), may(BOB, READ, "orders")));
+                    }
+                });
+        becomeActive(); // Its listener now runs after the one above.
+
+        UserChange change = security.changeUser(TenantId.DEFAULT, "bob");
+        change.credential(_ -> StoredCredential.parse("x"));
+        change.role(Role.READER);
+        change.groups(Set.of("guests"));
+        done(change.commit());
+
+        assertThat(seen).containsExactly(List.of(true, false));
     }
 }

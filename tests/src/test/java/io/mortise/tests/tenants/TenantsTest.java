@@ -641,4 +641,39 @@ class TenantsTest {
         }
         request.get(60, SECONDS);
     }
+
+    @Test
+    void aWithdrawnRightDoesNotDeleteAnAutoDeleteQueue() throws Exception {
+        Account boss = tenant("pier");
+        Account ann = new Account("ann@pier", "pier").create(broker, "operator");
+        List<String> queues = List.of("denied", "same-channel");
+        try (Connection owner = boss.amqp(broker);
+                Connection reader = ann.amqp(broker)) {
+            Channel channel = owner.createChannel();
+            Channel revoked = reader.createChannel();
+            for (String queue : queues) {
+                channel.queueDeclare(queue, true, false, true, Map.of());
+                revoked.basicConsume(queue, false, (_, _) -> {}, _ -> {});
+                publish(channel, "", queue, queue);
+            }
+
+            command(0, "acl add --deny --tenant pier --user ann@pier --resource queue denied");
+            Await.until("the end of the channel", () -> !revoked.isOpen());
+
+            for (String queue : queues) {
+                var received = new CompletableFuture<String>();
+                String tag =
+                        channel.basicConsume(
+                                queue,
+                                true,
+                                (_, it) -> received.complete(new String(it.getBody(), UTF_8)),
+                                _ -> received.complete("the queue is deleted"));
+                assertThat(received.get(60, SECONDS)).isEqualTo(queue);
+                channel.basicCancel(tag);
+                assertThatThrownBy(() -> owner.createChannel().queueDeclarePassive(queue))
+                        .cause()
+                        .hasMessageContaining("reply-code=404");
+            }
+        }
+    }
 }

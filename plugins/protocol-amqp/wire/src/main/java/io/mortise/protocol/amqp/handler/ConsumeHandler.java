@@ -131,7 +131,7 @@ final class ConsumeHandler {
                                 queue.flowType(),
                                 queue::flow,
                                 method.noAck() ? Step.DELIVERED_SETTLED : Step.DELIVERED),
-                        () -> detach(client, host, queue));
+                        () -> detach(channel, host, queue));
         int prefetch = consumer.prefetch(channel.channelPrefetch());
         ConsumerSpec spec =
                 new ConsumerSpec(client.loop().executor(), prefetch, priority, !method.noAck());
@@ -170,10 +170,15 @@ final class ConsumeHandler {
         return number;
     }
 
-    /** Unregisters a consumer, and deletes an auto-delete queue after its last consumer. */
-    private static void detach(ClientConnection client, VirtualHost host, DeclaredQueue queue) {
-        if (queue.detach() && queue.autoDelete()) {
-            host.deleteAutomatically(queue, true, client.loop().executor());
+    /**
+     * Unregisters a consumer, and deletes an auto-delete queue after its last consumer. If a
+     * withdrawn right ends the consumer, a queue that others can read stays for them.
+     */
+    private void detach(ClientChannel channel, VirtualHost host, DeclaredQueue queue) {
+        if (queue.detach()
+                && queue.autoDelete()
+                && (queue.owner() != null || !rights.endsByRevocation(channel, queue.name()))) {
+            host.deleteAutomatically(queue, true, channel.connection().loop().executor());
         }
     }
 

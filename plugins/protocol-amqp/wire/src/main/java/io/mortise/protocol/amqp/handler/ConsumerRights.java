@@ -27,12 +27,21 @@ final class ConsumerRights {
     /** Returns true if the consumer's user may still read its queue. */
     boolean mayDeliver(ClientChannel channel, ChannelConsumer consumer) {
         return channel.connection().consumersVersion() == access.version()
-                || refusal(channel, consumer) == null;
+                || refusal(channel, consumer.queue()) == null;
     }
 
     /** Returns a new test for the messages of its queue that a consumer may receive. */
     Predicate<StoredMessage> readable(ClientConnection client) {
         return access.denials(client)::allow;
+    }
+
+    /**
+     * Returns true if a consumer of the queue ends because of a withdrawn right. A refused method
+     * can close its channel before {@link #enforce} does.
+     */
+    boolean endsByRevocation(ClientChannel channel, String queue) {
+        return channel.isRevoked()
+                || (channel.connection().isOpen() && refusal(channel, queue) != null);
     }
 
     /** Closes the channels that have a consumer whose user may no longer read its queue. */
@@ -46,8 +55,9 @@ final class ConsumerRights {
 
     private void enforce(ClientChannel channel) {
         for (ChannelConsumer consumer : channel.consumers()) {
-            AmqpException refusal = refusal(channel, consumer);
+            AmqpException refusal = refusal(channel, consumer.queue());
             if (refusal != null) {
+                channel.markRevoked();
                 Steps.fail(channel, null, refusal);
                 return;
             }
@@ -56,12 +66,12 @@ final class ConsumerRights {
         channel.resumeConsumers();
     }
 
-    private @Nullable AmqpException refusal(ClientChannel channel, ChannelConsumer consumer) {
+    private @Nullable AmqpException refusal(ClientChannel channel, String queue) {
         try {
-            if (consumer.queue().equals(channel.replyQueue())) {
+            if (queue.equals(channel.replyQueue())) {
                 access.entrance(channel.connection()); // Direct reply-to needs no right on a queue.
             } else {
-                access.readQueue(channel.connection(), consumer.queue());
+                access.readQueue(channel.connection(), queue);
             }
             return null;
         } catch (AmqpException refusal) {

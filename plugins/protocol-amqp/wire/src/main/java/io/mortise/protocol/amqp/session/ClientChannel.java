@@ -55,6 +55,7 @@ public final class ClientChannel {
     private @Nullable Transaction transaction;
     private @Nullable Registration seat;
     private String replyQueue = "";
+    private boolean revoked;
     private State state = State.NEW;
     private String lastQueue = "";
     private int consumerPrefetch;
@@ -391,6 +392,15 @@ public final class ClientChannel {
     }
 
     // Closing
+
+    /** Records that the channel is about to be closed because a consumer has lost its right. */
+    public void markRevoked() {
+        revoked = true;
+    }
+
+    public boolean isRevoked() {
+        return revoked;
+    }
 
     /** Sends channel.close and waits for its answer. */
     public void close(AmqpException why, @Nullable Method cause) {

@@ -287,6 +287,33 @@ class ShareSessionsTest {
     }
 
     @Test
+    void aWaitingFetchAcquiresNothingAfterItsGroupIsDenied() throws Exception {
+        try (Wire wire = connect("waiting")) {
+            wire.acquire(0);
+            var request = wire.fetch(1).setMinBytes(1).setMaxWaitMs(3_000);
+            var all =
+                    new ShareFetchRequestData.AcknowledgementBatch()
+                            .setLastOffset(2)
+                            .setAcknowledgeTypes(List.of(ACCEPT));
+            request.topics()
+                    .find(wire.topic)
+                    .partitions()
+                    .forEach(it -> it.setAcknowledgementBatches(List.of(all)));
+            wire.send(request);
+            // The acknowledgements show that the fetch has been authorized.
+            while (!clients.standing("waiting").contains("waiting-0 at 3 lag 0")) {
+                Thread.sleep(5);
+            }
+
+            deny("GROUP", "waiting");
+            clients.produce("waiting", 3, 4);
+
+            var topic = wire.receive(new ShareFetchResponseData()).responses().find(wire.topic);
+            assertThat(topic.partitions().getFirst().acquiredRecords()).isEmpty();
+        }
+    }
+
+    @Test
     void aGroupOfAnyKindIsDescribedOnlyToWhoSeesItsTopics() throws Exception {
         clients.prepare("seen", 1);
         clients.produce("seen", 0, 1);
@@ -460,6 +487,11 @@ class ShareSessionsTest {
         }
 
         <R extends ApiMessage> R call(ApiMessage request, R response) throws IOException {
+            send(request);
+            return receive(response);
+        }
+
+        void send(ApiMessage request) throws IOException {
             short version = request.highestSupportedVersion();
             var header =
                     new RequestHeaderData()
@@ -470,6 +502,10 @@ class ShareSessionsTest {
             int size = head.remaining() + body.remaining();
             socket.getOutputStream()
                     .write(ByteBuffer.allocate(4 + size).putInt(size).put(head).put(body).array());
+        }
+
+        <R extends ApiMessage> R receive(R response) throws IOException {
+            short version = response.highestSupportedVersion();
             var in = new DataInputStream(socket.getInputStream());
             var answer = ByteBuffer.wrap(in.readNBytes(in.readInt()));
             response.read(new ByteBufferAccessor(answer.position(5)), version); // behind the header

@@ -151,6 +151,7 @@ abstract class ShareSessionHandler<Q extends ApiMessage> extends GroupHandler<Q>
                 groups.settings(group),
                 id -> services.find(connection, id),
                 topic -> Access.topic(connection.identity(), Operation.READ, topic.name()),
+                () -> Access.group(connection.identity(), Operation.READ, group),
                 services.broker().tracing());
     }
 }

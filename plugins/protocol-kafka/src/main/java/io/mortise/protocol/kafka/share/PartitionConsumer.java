@@ -61,6 +61,9 @@ final class PartitionConsumer implements QueueListener {
     private @Nullable AcquiredBatches acquired;
     private boolean expectsMore;
 
+    /** True if the rights have been checked for the deliveries since the last flush. */
+    private boolean authorized;
+
     PartitionConsumer(Partition log, TopicQueue queue, Executor loop) {
         this.log = log;
         this.queue = queue;
@@ -119,10 +122,12 @@ final class PartitionConsumer implements QueueListener {
         ByteBuf fields = Objects.requireNonNull(delivery.recordFields());
         AcquiredBatches batches = acquired;
         crowdedOut = batches == null && current.tooLargeFor(delivery);
+        if (batches == null || !authorized) {
+            authorized = current.mayRead(topic());
+        }
         // Offsets must ascend within a response; a record released in the meantime waits for the
         // next one.
-        boolean fits =
-                batches == null ? current.mayRead(topic()) : record.offset() > batches.lastOffset();
+        boolean fits = authorized && (batches == null || record.offset() > batches.lastOffset());
         if (!fits
                 || !current.admit(
                         delivery, fields.readableBytes() + AcquiredBatches.MAX_RECORD_OVERHEAD)) {
@@ -145,6 +150,7 @@ final class PartitionConsumer implements QueueListener {
 
     @Override
     public void flush() {
+        authorized = false;
         ShareFetch current = fetch;
         if (current == null) {
             return;

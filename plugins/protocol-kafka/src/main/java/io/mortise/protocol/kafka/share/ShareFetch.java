@@ -133,11 +133,11 @@ final class ShareFetch {
     }
 
     /**
-     * Returns true if the client may still read the topic. Permissions can change while the fetch
-     * waits.
+     * Returns true if the client may still read the group and the topic. Permissions can change
+     * while the fetch waits.
      */
     boolean mayRead(Topic topic) {
-        return scope.mayRead().test(topic);
+        return scope.mayReadGroup().getAsBoolean() && scope.mayRead().test(topic);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.mortise.spi.broker.Tracing;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -17,10 +18,12 @@ import java.util.function.Predicate;
  * @param settings the current settings of the group
  * @param topics returns the topic with an id if it is visible to the client, otherwise null
  * @param mayRead tests whether the client may read a topic
+ * @param mayReadGroup tests whether the client may read the group
  */
 public record ShareScope(
         ShareQueues queues,
         ShareSettings settings,
         Function<Uuid, @Nullable Topic> topics,
         Predicate<Topic> mayRead,
+        BooleanSupplier mayReadGroup,
         Tracing tracing) {}

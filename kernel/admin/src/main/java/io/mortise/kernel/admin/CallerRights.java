@@ -82,7 +82,7 @@ public final class CallerRights {
                             + " 'default'");
         }
         if (!isConfined() && hasTenant(type) && in(tenant) == null) {
-            return security.hasNamesakeWithGroups(caller.principal(), tenant)
+            return security.hasNamesake(caller.principal(), tenant)
                     ? new Refusal(
                             Reason.NOT_AUTHORIZED,
                             "user '%s' cannot enter tenant '%s', which has another user of that name"

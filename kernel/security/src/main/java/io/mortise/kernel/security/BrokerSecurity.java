@@ -120,6 +120,7 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                         refusals,
                         this::isRemoved,
                         this::isLockedOut,
+                        this::sharesRulesWithNamesake,
                         this::unblockUser);
         this.proofs =
                 new Proofs(
@@ -578,20 +579,28 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                                         Operation.READ,
                                         ResourceType.USER,
                                         "@" + tenant));
-        return admitted && !hasNamesakeWithGroups(client, tenant)
+        return admitted && !hasNamesake(client, tenant)
                 ? new Principal(tenant, client.name(), client.anonymous())
                 : null;
     }
 
     /**
-     * Returns true if a user of another tenant has the client's name, and groups. The client cannot
-     * enter that tenant: its principal there would equal that user's, and so get these groups.
+     * Returns true if a known user of another tenant has the client's name, and groups or rules of
+     * its own. The client cannot enter that tenant: its principal there would equal that user's,
+     * and so get these rights.
      */
-    public boolean hasNamesakeWithGroups(Principal client, TenantId tenant) {
-        return !client.tenant().equals(tenant)
-                && !memberships
-                        .groups(new Principal(tenant, client.name(), client.anonymous()))
-                        .isEmpty();
+    public boolean hasNamesake(Principal client, TenantId tenant) {
+        if (client.tenant().equals(tenant)) {
+            return false;
+        }
+        var namesake = new Principal(tenant, client.name(), client.anonymous());
+        Membership membership = memberships.find(namesake);
+        return membership != null && (!membership.groups().isEmpty() || rules.names(namesake));
+    }
+
+    /** Returns true if a user of the default tenant could get this user's rules by its name. */
+    private boolean sharesRulesWithNamesake(Principal user) {
+        return !user.tenant().equals(TenantId.DEFAULT) && rules.names(user);
     }
 
     /** Returns true if clients without credentials are accepted. */

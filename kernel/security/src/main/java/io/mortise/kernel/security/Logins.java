@@ -68,6 +68,7 @@ final class Logins {
     private final RefusalLog log;
     private final Predicate<Principal> removed;
     private final BiPredicate<Principal, String> lockedOut;
+    private final Predicate<Principal> claimsName;
     private final LoginListener welcome;
     private final boolean anonymous;
     private final AtomicInteger waiting = new AtomicInteger();
@@ -82,6 +83,8 @@ final class Logins {
      * @param random a secure generator for the key of the credential cache
      * @param removed returns true for a deleted stored user, who is blocked until its next login
      * @param lockedOut returns true for a user who is denied everything at an address
+     * @param claimsName returns true for a user whose login is recorded even without groups, so
+     *     that its namesake cannot enter its tenant
      */
     Logins(
             Metadata metadata,
@@ -96,6 +99,7 @@ final class Logins {
             RefusalLog log,
             Predicate<Principal> removed,
             BiPredicate<Principal, String> lockedOut,
+            Predicate<Principal> claimsName,
             LoginListener welcome) {
         this.metadata = metadata;
         this.scheduler = scheduler;
@@ -107,6 +111,7 @@ final class Logins {
         this.log = log;
         this.removed = removed;
         this.lockedOut = lockedOut;
+        this.claimsName = claimsName;
         this.welcome = welcome;
         this.anonymous = anonymous;
         this.accepted = authentications(metrics, "accepted");
@@ -460,11 +465,14 @@ final class Logins {
             Principal user = admission.principal();
             // Other nodes unblock a deleted user when they see its membership, even an empty one.
             boolean returns = removed.test(user) && remembered.changes() == changes;
+            String source = judge == null ? Membership.CERTIFICATE : judge.pluginId();
+            Membership required =
+                    memberships.required(
+                            admission, source, returns || (judge != null && judge.isGroupSource()));
             Membership wanted =
-                    judge == null
-                            ? memberships.required(admission, Membership.CERTIFICATE, returns)
-                            : memberships.required(
-                                    admission, judge.pluginId(), returns || judge.isGroupSource());
+                    required == null && claimsName.test(user) && memberships.hasSpareRoom()
+                            ? memberships.required(admission, source, true)
+                            : required;
             if (wanted == null || isSatisfiedBy(memberships.use(user), wanted)) {
                 admit(verdict, admission, wanted != null);
                 return;
@@ -476,6 +484,8 @@ final class Logins {
                                     (_, failure) -> {
                                         if (failure == null) {
                                             admit(verdict, admission, true);
+                                        } else if (required == null) {
+                                            admit(verdict, admission, false);
                                         } else {
                                             reject(refusal(failure));
                                         }

@@ -124,6 +124,11 @@ public final class Memberships {
                 });
     }
 
+    /** Returns true below half of the limits. The rest is for logins that need a membership. */
+    boolean hasSpareRoom() {
+        return external.get() < maxExternal / 2 && externalLength.get() < MAX_EXTERNAL_LENGTH / 2;
+    }
+
     int externalCount() {
         return external.get();
     }

@@ -184,6 +184,12 @@ final class RuleBook {
         return open;
     }
 
+    /** Returns true if a rule of the user's tenant has the user's name as its principal. */
+    boolean names(Principal user) {
+        Pages tenant = pages.get(user.tenant());
+        return tenant != null && tenant.users.containsKey(user.name());
+    }
+
     /** Returns true if any rule refers to the client id. */
     boolean usesClientIds() {
         return usesClientIds;

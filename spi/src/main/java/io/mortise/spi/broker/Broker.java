@@ -6,6 +6,7 @@ import io.mortise.spi.LogId;
 import io.mortise.spi.Reason;
 import io.mortise.spi.Refusal;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.runtime.MemoryBudget;
 import io.mortise.spi.security.Security;
 
@@ -183,4 +184,15 @@ public interface Broker {
 
     /** The producer ids from {@code first} to {@code first + count - 1}, inclusive. */
     record ProducerIdBlock(long first, int count) {}
+
+    /**
+     * Deletes all retained messages of a tenant other than the default one, for a protocol through
+     * which clients delete tenants. The plugin must authorize the request. Blocks until the
+     * deletions are durable, and must not be called on an event loop.
+     *
+     * @throws io.mortise.spi.RefusedException if a deletion cannot be stored
+     */
+    default void deleteRetainedMessages(TenantId tenant) {
+        // The default is for a broker that stores no retained messages.
+    }
 }

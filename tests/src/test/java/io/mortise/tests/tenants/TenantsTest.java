@@ -676,4 +676,24 @@ class TenantsTest {
             }
         }
     }
+
+    @Test
+    void aDeletedVirtualHostLeavesNoRetainedMessages() throws Exception {
+        Account root = new Account("root6", "default").create(broker, "administrator");
+        call(root, 201, "PUT", "/api/vhosts/barn", "");
+        Account ann = new Account("ann@barn", "barn").create(broker, "operator");
+        try (Device device = ann.mqtt(broker, "gate")) {
+            retain(device, "config/door", "old");
+        }
+
+        call(root, 204, "DELETE", "/api/vhosts/barn", "");
+        call(root, 201, "PUT", "/api/vhosts/barn", "");
+
+        Account bob = new Account("bob@barn", "barn").create(broker, "operator");
+        try (Device device = bob.mqtt(broker, "lamp")) {
+            retain(device, "config/window", "new");
+            device.subscribe("#").publish("config/end", "end");
+            assertThat(device.receiveUntil("end")).containsExactly("new", "end");
+        }
+    }
 }

@@ -5,6 +5,8 @@ package io.mortise.kernel.broker;
 import io.mortise.kernel.cluster.ClusterNode;
 import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.metadata.Metadata;
+import io.mortise.kernel.session.SessionRegistry;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.HeldMessages;
 import io.mortise.spi.broker.Messages;
@@ -30,7 +32,7 @@ final class NodeBroker implements Broker {
     private final Metadata metadata;
     private final ProducerIds producerIds;
     private final Topics topics;
-    private final Sessions sessions;
+    private final SessionRegistry sessions;
     private final Messages messages;
     private final HeldMessages held;
     private final Security security;
@@ -50,7 +52,7 @@ final class NodeBroker implements Broker {
             int nodeId,
             Metadata metadata,
             Topics topics,
-            Sessions sessions,
+            SessionRegistry sessions,
             Messages messages,
             HeldMessages held,
             Security security,
@@ -190,5 +192,10 @@ final class NodeBroker implements Broker {
     @Override
     public CompletionStage<ProducerIdBlock> allocateProducerIds() {
         return producerIds.allocate();
+    }
+
+    @Override
+    public void deleteRetainedMessages(TenantId tenant) {
+        sessions.retainedDirectory().deleteAll(tenant);
     }
 }

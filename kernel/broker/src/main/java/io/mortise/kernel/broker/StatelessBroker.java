@@ -8,6 +8,7 @@ import io.mortise.kernel.listener.Listeners;
 import io.mortise.kernel.session.BorrowedSessions;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.broker.Broker;
 import io.mortise.spi.broker.Broker.Node;
 import io.mortise.spi.broker.Broker.ProducerIdBlock;
@@ -103,5 +104,10 @@ record StatelessBroker(
     @Override
     public List<LogDirectory> logDirectories() {
         return List.of();
+    }
+
+    @Override
+    public void deleteRetainedMessages(TenantId tenant) {
+        throw unsupported("store of retained messages");
     }
 }

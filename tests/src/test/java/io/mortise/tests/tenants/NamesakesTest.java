@@ -12,6 +12,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mortise.kernel.broker.EmbeddedBroker;
+import io.mortise.spi.testing.Await;
 import io.mortise.tests.login.QuickPasswords;
 import io.mortise.tests.tenants.Account.Device;
 
@@ -111,5 +112,18 @@ class NamesakesTest {
 
         assertThat(describeInAcme("ann", "plant")).isEqualTo(403);
         assertThat(describeInAcme("guest", "plant")).as("has no namesake").isEqualTo(200);
+    }
+
+    @Test
+    void storingAUserDisconnectsTheExternalUserOfItsName() throws Exception {
+        try (Device device = new Account("bob", "acme").mqtt(broker, "lathe")) {
+            asOwner(
+                    broker,
+                    200,
+                    "PUT /users/bob?tenant=acme",
+                    "{'password': 'of-another-bob', 'role': 'administrator'}");
+
+            Await.until("the end of the external user's connection", () -> !device.isConnected());
+        }
     }
 }

@@ -25,6 +25,7 @@ import io.mortise.spi.security.Authenticator;
 import io.mortise.spi.security.Authenticator.GeneratedSecret;
 import io.mortise.spi.security.CertificateLogin;
 import io.mortise.spi.security.Credentials;
+import io.mortise.spi.security.ExternalAuthenticator;
 import io.mortise.spi.security.Operation;
 import io.mortise.spi.security.Principal;
 import io.mortise.spi.security.ResourceType;
@@ -80,6 +81,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
     private volatile RuleBook rules;
     private volatile BiConsumer<Executor, Runnable> whenCurrent = (_, login) -> login.run();
     private volatile Predicate<String> readOnlyTopics = _ -> false;
+
+    /** True once an external authenticator has run. Its users stay connected when it stops. */
+    private volatile boolean mayHaveExternalUsers;
 
     /** The users that have been removed. Their open connections are denied every operation. */
     private volatile Set<Principal> removed = Set.of();
@@ -140,6 +144,9 @@ public final class BrokerSecurity implements Security, AutoCloseable {
      * progress.
      */
     public Registration register(String pluginId, Authenticator authenticator) {
+        if (authenticator instanceof ExternalAuthenticator) {
+            mayHaveExternalUsers = true;
+        }
         Registration link = chain.add(pluginId, authenticator);
         remembered.forgetAll();
         return () -> {
@@ -521,6 +528,13 @@ public final class BrokerSecurity implements Security, AutoCloseable {
         removed(key.tenant(), name, is == null);
         if (was != null && (is == null || !keepsAll(is, was))) {
             revoked.add(new Principal(key.tenant(), name, false));
+        } else if (was == null && mayHaveExternalUsers) {
+            // An external user of this name would get the new user's rights, in its own tenant or
+            // by entering from the default one.
+            revoked.add(new Principal(key.tenant(), name, false));
+            if (before.usersNamed(name).isEmpty()) {
+                revoked.add(new Principal(TenantId.DEFAULT, name, false));
+            }
         }
     }
 

@@ -87,7 +87,8 @@ class TenantsTest {
                                 "protocol-mqtt",
                                 "protocol-kafka",
                                 "protocol-amqp",
-                                "protocol-rocketmq")
+                                "protocol-rocketmq",
+                                "connector-copy")
                         .config("security: {anonymous: true}\n" + QuickPasswords.CONFIG)
                         .users(UsersFile.read("users.yaml", DUPLICATES))
                         .start();
@@ -695,5 +696,31 @@ class TenantsTest {
             device.subscribe("#").publish("config/end", "end");
             assertThat(device.receiveUntil("end")).containsExactly("new", "end");
         }
+    }
+
+    @Test
+    void anOperatorChangesOnlyTheConnectorsOfTenantsThatItMayEnter() throws Exception {
+        tenant("mine");
+        Account operator = new Account("otto", "default").create(broker, "operator");
+        asOwner(
+                broker,
+                200,
+                "POST /connectors?tenant=mine",
+                "{'name': 'belt', 'plugin': 'connector-copy', 'topics': ['ore'], 'paused': true,"
+                        + " 'settings': {'output.topic': 'iron'}}");
+        String belt = "/connectors/belt";
+
+        assertThat(call(operator, 403, "DELETE", belt, "")).contains("@mine");
+        for (String action :
+                List.of("pause", "resume", "restart", "tasks/0/restart", "replay", "test", "try")) {
+            call(operator, 403, "POST", belt + "/" + action, "");
+        }
+        call(operator, 403, "PATCH", belt, "{}");
+        call(operator, 403, "PATCH", belt + "/positions", "{'positions': {}}");
+        call(operator, 403, "DELETE", belt + "/positions", "");
+        call(operator, 200, "GET", belt, "");
+
+        command(0, "acl add --user otto --resource user --operation read @mine");
+        call(operator, 200, "DELETE", belt, "");
     }
 }

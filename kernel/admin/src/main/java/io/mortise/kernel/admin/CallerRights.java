@@ -166,6 +166,21 @@ public final class CallerRights {
         return security.enter(caller.principal(), caller.host(), tenant);
     }
 
+    /**
+     * Returns true if a tenant is isolated, and no rule of the default tenant admits the caller.
+     */
+    boolean isShutOut(TenantId tenant) {
+        return security.tenants().isIsolated(tenant)
+                && !allow(TenantId.DEFAULT, Operation.READ, ResourceType.USER, "@" + tenant);
+    }
+
+    /** Refuses the request if the caller {@link #isShutOut} of the tenant. */
+    void requireNotShutOut(TenantId tenant) {
+        if (isShutOut(tenant)) {
+            throw new RefusedException(refuse(Operation.READ, ResourceType.USER, "@" + tenant));
+        }
+    }
+
     /** Returns the tenant to which the caller belongs. */
     TenantId ownTenant() {
         return caller.principal().tenant();

@@ -57,30 +57,47 @@ public final class ConnectorRoutes {
                 routes.defining(routes::tested));
         router.route("POST", "/connectors/try", Right.CHECKED_BY_HANDLER, routes::tryNew);
         Right describe = Right.to(Operation.DESCRIBE, ResourceType.CONNECTOR);
-        Right alter = Right.to(Operation.ALTER, ResourceType.CONNECTOR);
         Right delete = Right.to(Operation.DELETE, ResourceType.CONNECTOR);
         String one = "/connectors/{name}";
         router.route("GET", one, describe, call -> routes.row(call.variable("name")));
-        router.route("PATCH", one, alter, routes.limited(routes::update));
-        router.route("DELETE", one, delete, routes::remove);
-        router.route(
-                "POST", one + "/pause", alter, routes.limited(call -> routes.pause(call, true)));
-        router.route(
-                "POST", one + "/resume", alter, routes.limited(call -> routes.pause(call, false)));
-        router.route("POST", one + "/restart", alter, routes.limited(routes::restart));
-        router.route(
-                "POST", one + "/tasks/{task}/restart", alter, routes.limited(routes::restartTask));
-        router.route("POST", one + "/replay", alter, routes::replay);
-        router.route("POST", one + "/test", alter, routes.limited(routes::testExisting));
-        router.route("POST", one + "/try", alter, routes::tryExisting);
+        router.route("DELETE", one, delete, routes.entering(routes::remove));
         String positions = one + "/positions";
         router.route(
                 "GET",
                 positions,
                 describe,
                 routes.limited(call -> routes.positions(call.variable("name"))));
-        router.route("PATCH", positions, alter, routes.limited(routes::move));
-        router.route("DELETE", positions, alter, routes.limited(routes::reset));
+        routes.altering(router, "PATCH", one, routes.limited(routes::update));
+        routes.altering(
+                router, "POST", one + "/pause", routes.limited(call -> routes.pause(call, true)));
+        routes.altering(
+                router, "POST", one + "/resume", routes.limited(call -> routes.pause(call, false)));
+        routes.altering(router, "POST", one + "/restart", routes.limited(routes::restart));
+        routes.altering(
+                router, "POST", one + "/tasks/{task}/restart", routes.limited(routes::restartTask));
+        routes.altering(router, "POST", one + "/replay", routes::replay);
+        routes.altering(router, "POST", one + "/test", routes.limited(routes::testExisting));
+        routes.altering(router, "POST", one + "/try", routes::tryExisting);
+        routes.altering(router, "PATCH", positions, routes.limited(routes::move));
+        routes.altering(router, "DELETE", positions, routes.limited(routes::reset));
+    }
+
+    /** Adds a route that changes or runs the connector named in the path. */
+    private void altering(AdminRouter router, String method, String path, AdminHandler handler) {
+        router.route(
+                method, path, Right.to(Operation.ALTER, ResourceType.CONNECTOR), entering(handler));
+    }
+
+    /** Refuses a caller from whom the tenant of the connector named in the path is isolated. */
+    private AdminHandler entering(AdminHandler handler) {
+        return call -> {
+            for (ConnectorDefinition connector : connectors.all()) {
+                if (connector.name().equals(call.variable("name"))) {
+                    call.rights().requireNotShutOut(connector.tenant());
+                }
+            }
+            return handler.handle(call);
+        };
     }
 
     /** Limits a handler that waits for the connector named in the path. */
@@ -172,6 +189,7 @@ public final class ConnectorRoutes {
         answer.put("errors", faults);
         for (ConnectorDefinition stored : connectors.all()) {
             if (stored.name().equals(definition.name())
+                    && !call.rights().isShutOut(stored.tenant())
                     && call.allows(Operation.ALTER, ResourceType.CONNECTOR, stored.name())) {
                 answer.put(
                         "changedSettings", changedKeys(stored.settings(), definition.settings()));

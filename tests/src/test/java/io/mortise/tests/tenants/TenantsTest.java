@@ -723,4 +723,20 @@ class TenantsTest {
         command(0, "acl add --user otto --resource user --operation read @mine");
         call(operator, 200, "DELETE", belt, "");
     }
+
+    @Test
+    void isolatingATenantAppliesToOpenAmqpConnections() throws Exception {
+        Account guest = new Account("lodger", "default").create(broker, "none");
+        command(0, "acl add --user lodger --resource all *");
+        call(guest, 201, "PUT", "/api/vhosts/inn", "");
+        try (Connection connection = guest.amqp(broker, "inn")) {
+            Channel channel = connection.createChannel();
+            publish(channel, "", "rooms", "first");
+
+            command(0, "tenant create inn");
+
+            assertThatThrownBy(() -> publish(channel, "", "rooms", "second"))
+                    .hasMessageContaining("access to vhost 'inn' refused");
+        }
+    }
 }

@@ -492,6 +492,8 @@ public final class BrokerSecurity implements Security, AutoCloseable {
                 case UserRemoved it -> userChanged(it.tenant(), it.name(), before, after, revoked);
                 case DefinitionPut it when it.plugin().equals(Membership.OWNER) ->
                         unblockOnEveryNode(Membership.user(it.name()));
+                case DefinitionPut it when it.plugin().equals(Tenants.OWNER) ->
+                        version.incrementAndGet(); // Isolation changes who may enter.
                 default -> {} // unrelated to security
             }
         }

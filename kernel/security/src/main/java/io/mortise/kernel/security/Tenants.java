@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  */
 public final class Tenants {
     /** The owner of the definitions. No plugin can have this id. */
-    private static final String OWNER = "$tenants";
+    static final String OWNER = "$tenants";
 
     static final int MAX_TENANTS = 1_000;
 

@@ -32,11 +32,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +59,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 
 /** The quotas of tenants on one node. {@link QuotaRatesTest} measures how exactly rates hold. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -345,6 +349,27 @@ class QuotasTest {
             device.publish("fourth", "accepted");
         }
         assertThat(tenant.used(broker, "partitions")).isEqualTo(2);
+    }
+
+    @Test
+    void aProducerWithoutAcksLosesNothingIfItClosesWhileOverTheRate() throws Exception {
+        var tenant = LimitedTenant.create(broker, "hasty", "readings");
+        tenant.limit(broker, PUBLISH, 10_000);
+        Await.until("the quota", () -> isLimited("hasty"));
+        Map<String, Object> settings = tenant.account().kafka(broker, "PLAIN");
+        settings.putAll(Map.of("acks", "0", "batch.size", 1_500));
+        List<String> sent = IntStream.range(0, 30).mapToObj("%01000d"::formatted).toList();
+        try (Device reader = tenant.account().mqtt(broker, "reader").subscribe("readings")) {
+            try (var producer =
+                    new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                for (String value : sent) {
+                    producer.send(new ProducerRecord<>("readings", value)).get();
+                }
+            }
+
+            assertThat(reader.receiveUntil(sent.getLast())).isEqualTo(sent);
+        }
+        Await.until("the end of the connections", () -> tenant.used(broker, CONNECTIONS) == 0);
     }
 
     private static void assertQuotaExceeded(Runnable publish) {

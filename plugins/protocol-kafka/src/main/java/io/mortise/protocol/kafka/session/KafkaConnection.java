@@ -25,11 +25,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,6 +89,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     private boolean explained;
     private boolean draining;
     private boolean inputEnded;
+    private boolean outlastsInput;
     private @Nullable Forwarder forwarder;
     private @Nullable RequestHeader lastHeader;
 
@@ -257,8 +260,8 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * A producer with acks=0 may close its connection while its requests wait for the active node.
-     * Any other client has given up, and must not cost that node a handshake.
+     * A producer with acks=0 may close its connection while its requests wait for a quota or for
+     * the active node. Any other client has given up, and must not cost that node a handshake.
      */
     private void endIfInputIsDone() {
         if (inputEnded
@@ -369,6 +372,9 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             request = read(entry, frame.retain());
             waiting.add(request);
             waitingBytes += request.frameBytes();
+            if (request.message() instanceof ProduceRequestData produce && produce.acks() == 0) {
+                outlastInput();
+            }
             if (entry.api() != Api.PRODUCE && !entry.forwarded()) {
                 request.releaseFrame(); // only record bytes reference the frame
             }
@@ -383,6 +389,14 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter
             failInternally(request, e);
         } finally {
             frame.release();
+        }
+    }
+
+    /** Keeps the connection open after the end of its input, until {@link #endIfInputIsDone}. */
+    private void outlastInput() {
+        if (!outlastsInput) {
+            outlastsInput = true;
+            connection.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         }
     }
 

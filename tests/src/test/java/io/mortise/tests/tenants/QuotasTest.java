@@ -372,6 +372,21 @@ class QuotasTest {
         Await.until("the end of the connections", () -> tenant.used(broker, CONNECTIONS) == 0);
     }
 
+    @Test
+    void anAmqpClientIsToldThatItsQueueExceedsThePartitions() throws Exception {
+        var tenant = LimitedTenant.create(broker, "cramped", "first");
+        tenant.limit(broker, "partitions", 1);
+        Connection connection = tenant.account().amqp(broker);
+        try {
+            Channel channel = connection.createChannel();
+            assertThatThrownBy(() -> channel.queueDeclare("jobs", true, false, false, Map.of()))
+                    .cause()
+                    .hasMessageContaining("quota 'partitions' is 1");
+        } finally {
+            connection.abort();
+        }
+    }
+
     private static void assertQuotaExceeded(Runnable publish) {
         assertThatThrownBy(publish::run)
                 .isInstanceOfSatisfying(

@@ -22,10 +22,10 @@ public final class Refusals {
      * Converts the failure of a stage to an AMQP error. Unexpected failures are rethrown, wrapped.
      */
     public static AmqpException error(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
         if (cause instanceof AmqpException error) {
             return error;
         } else if (cause instanceof RefusedException refused) {

@@ -387,6 +387,29 @@ class QuotasTest {
         }
     }
 
+    @Test
+    void aDiversionToTheCatchAllTopicEndsWithTheQuota() throws Exception {
+        var tenant = LimitedTenant.create(broker, "diverted", "mqtt");
+        tenant.limit(broker, "partitions", 1);
+        try (Device device = tenant.account().mqtt(broker, "till").subscribe("orders/#")) {
+            device.publish("orders/1", "diverted");
+            assertThat(device.receiveUntil("diverted")).hasSize(1);
+
+            tenant.limit(broker, "partitions", 2);
+
+            Await.until(
+                    "the topic",
+                    () -> {
+                        device.publish("orders/1", "later");
+                        return tenant.used(broker, "partitions") == 2;
+                    });
+            assertThat(
+                            asOwner(broker, 200, "GET /messages?tenant=diverted&topic=orders", "")
+                                    .toString())
+                    .contains("later");
+        }
+    }
+
     private static void assertQuotaExceeded(Runnable publish) {
         assertThatThrownBy(publish::run)
                 .isInstanceOfSatisfying(

@@ -9,6 +9,7 @@ import io.mortise.kernel.metadata.MetadataRecord.ProducerIdsTaken;
 import io.mortise.spi.Reason;
 import io.mortise.spi.RefusedException;
 import io.mortise.spi.Registration;
+import io.mortise.spi.TenantId;
 import io.mortise.spi.TopicId;
 import io.mortise.spi.broker.Broker.ProducerIdBlock;
 import io.mortise.spi.broker.MetadataQuorum;
@@ -172,6 +173,12 @@ public final class Metadata implements AutoCloseable {
     /** Applies limits to the commands that are decided from now on. */
     public void limitBy(MetadataLimits newLimits) {
         limits = newLimits;
+    }
+
+    /** Returns true if this many more partitions would exceed a tenant's quota. */
+    public boolean exceedsPartitionQuota(TenantId tenant, int added) {
+        MetadataLimits current = limits;
+        return current != null && current.exceedsQuota(image, tenant, added);
     }
 
     private <T> Change<T> withinLimits(MetadataImage now, Change<T> change) {

@@ -93,6 +93,11 @@ public final class MetadataLimits {
                 .sum();
     }
 
+    boolean exceedsQuota(MetadataImage image, TenantId tenant, int added) {
+        long quota = partitionQuota.applyAsLong(image, tenant);
+        return quota != Long.MAX_VALUE && partitionsOf(image, tenant) + added > quota;
+    }
+
     private void checkQuota(MetadataImage image, TenantId tenant, String what, int added) {
         long quota = partitionQuota.applyAsLong(image, tenant);
         if (quota == Long.MAX_VALUE) {

@@ -14,6 +14,7 @@ import io.mortise.kernel.metadata.MetadataRecord.TopicCreated;
 import io.mortise.kernel.metadata.MetadataRecord.TopicDeleted;
 import io.mortise.kernel.metadata.PartitionEntry;
 import io.mortise.kernel.metadata.TopicEntry;
+import io.mortise.kernel.routing.PartitionQuota;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.PluginResources;
 import io.mortise.spi.Reason;
@@ -52,7 +53,7 @@ import java.util.stream.Stream;
  * The broker's topic registry. It keeps the topic objects in sync with the metadata, and submits
  * the commands that create, change and delete topics.
  */
-public final class BrokerTopics implements Topics, AutoCloseable {
+public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerTopics.class);
 
     /** The placeholder id for a creation that is only validated. */
@@ -232,6 +233,11 @@ public final class BrokerTopics implements Topics, AutoCloseable {
                             settle(mine, topic, failure);
                         });
         return mine;
+    }
+
+    @Override
+    public boolean isQuotaReached(TenantId tenant) {
+        return metadata.exceedsPartitionQuota(tenant, defaultPartitions());
     }
 
     private static void settle(

@@ -24,6 +24,10 @@ public final class TopicRoute {
     public final ArrayDeque<Publish> waiting = new ArrayDeque<>(0);
     public State state;
     public boolean catchAll;
+
+    /** True if the tenant's quota of partitions prevented the creation of the route's own topic. */
+    public boolean overQuota;
+
     public @Nullable Topic topic;
     public PartitionWriter[] writers = {};
     public @Nullable Refusal refusal;

@@ -10,6 +10,7 @@ import io.mortise.kernel.delivery.append.PartitionWriter;
 import io.mortise.kernel.delivery.append.PublishingClient;
 import io.mortise.kernel.delivery.append.TopicRoute;
 import io.mortise.kernel.routing.AddressMapping;
+import io.mortise.kernel.routing.PartitionQuota;
 import io.mortise.kernel.routing.TopicNames;
 import io.mortise.kernel.runtime.Stages;
 import io.mortise.spi.Reason;
@@ -23,10 +24,13 @@ import io.mortise.spi.broker.Topic;
 import io.mortise.spi.broker.Topics;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Maps the first level of an address to a topic, for one tenant on one event loop. A level that is
@@ -34,7 +38,9 @@ import java.util.Map;
  * that event loop.
  */
 public final class TopicRoutes implements Topics.TopicListener {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicRoutes.class);
     private static final int MAX_ROUTES = 16 * 1024;
+    private static final long QUOTA_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final DeliveryServices services;
     private final TenantId tenant;
@@ -44,6 +50,9 @@ public final class TopicRoutes implements Topics.TopicListener {
     private final Map<String, TopicRoute> routes = new HashMap<>();
     private final Map<TopicId, PartitionWriter[]> writers = new HashMap<>();
     private @Nullable Registration changes;
+
+    /** Runs while the quota of partitions diverts some route to the catch-all topic. */
+    private @Nullable Registration quotaCheck;
 
     TopicRoutes(DeliveryServices services, TenantId tenant, LoopTurn turn, Publisher publisher) {
         this.services = services;
@@ -129,6 +138,45 @@ public final class TopicRoutes implements Topics.TopicListener {
             writers.put(topic.id(), of);
         }
         route.ready(topic, catchAll, of);
+        if (route.overQuota && quotaCheck == null && changes != null) {
+            LOG.warn(
+                    "Tenant '{}' is at its quota 'partitions', so topic '{}' is not created."
+                        + " Messages for it and for other new topics are stored in the topic '{}'"
+                        + " until the quota has room.",
+                    tenant,
+                    route.firstLevel,
+                    TopicNames.CATCH_ALL);
+            quotaCheck = services.scheduler().repeat(this::checkQuota, QUOTA_CHECK_NANOS);
+        }
+    }
+
+    private boolean isQuotaReached() {
+        return services.topics() instanceof PartitionQuota quota && quota.isQuotaReached(tenant);
+    }
+
+    /** Called on a thread of the scheduler. */
+    private void checkQuota() {
+        if (!isQuotaReached()) {
+            turn.loop().execute(this::endDiversions);
+        }
+    }
+
+    /** Makes the next publish to each diverted route create its topic. */
+    private void endDiversions() {
+        if (quotaCheck != null) {
+            stopQuotaCheck();
+            turn.run();
+            routes.values()
+                    .removeIf(route -> route.overQuota && route.state == TopicRoute.State.READY);
+            publisher.forget();
+        }
+    }
+
+    private void stopQuotaCheck() {
+        if (quotaCheck != null) {
+            quotaCheck.close();
+            quotaCheck = null;
+        }
     }
 
     private void create(TopicRoute route, String name, boolean catchAll, PublishingClient who) {
@@ -157,6 +205,8 @@ public final class TopicRoutes implements Topics.TopicListener {
             boolean nameIsTheFault =
                     refusal.remedy() == Remedy.FIX_REQUEST
                             || refusal.reason() == Reason.QUOTA_EXCEEDED;
+            boolean overQuota = refusal.reason() == Reason.QUOTA_EXCEEDED && isQuotaReached();
+            route.overQuota |= overQuota && !catchAll;
             if (nameIsTheFault && !catchAll) {
                 toCatchAll(route, who);
             } else {
@@ -214,6 +264,7 @@ public final class TopicRoutes implements Topics.TopicListener {
     }
 
     void close() {
+        stopQuotaCheck();
         if (changes != null) {
             changes.close();
             changes = null;

@@ -1,0 +1,13 @@
+// Copyright 2026 the Mortise authors
+// SPDX-License-Identifier: Apache-2.0
+package io.mortise.kernel.routing;
+
+import io.mortise.spi.TenantId;
+
+/**
+ * Implemented by a registry of topics that enforces the tenants' quotas of partitions. Thread-safe.
+ */
+public interface PartitionQuota {
+    /** Returns true if the tenant's quota has no room for a topic that is created on first use. */
+    boolean isQuotaReached(TenantId tenant);
+}

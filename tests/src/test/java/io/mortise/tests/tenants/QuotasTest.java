@@ -12,10 +12,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5PubRecException;
 import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAckReasonCode;
+import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.publish.puback.Mqtt5PubAckReasonCode;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -408,6 +410,37 @@ class QuotasTest {
                                     .toString())
                     .contains("later");
         }
+    }
+
+    @Test
+    void anAcceptedWillIsPublishedAtTheQuotaOfPartitions() throws Exception {
+        var tenant = LimitedTenant.create(broker, "bereaved", "first");
+        Account account = tenant.account();
+        var pump =
+                Mqtt5Client.builder()
+                        .serverHost("127.0.0.1")
+                        .serverPort(broker.port("mqtt"))
+                        .buildBlocking();
+        pump.connectWith()
+                .willPublish()
+                .topic("status/pump")
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload("offline".getBytes(UTF_8))
+                .applyWillPublish()
+                .simpleAuth()
+                .username(account.name())
+                .password(account.secret().getBytes(UTF_8))
+                .applySimpleAuth()
+                .send();
+        tenant.limit(broker, "partitions", 1);
+        try (Device watcher = account.mqtt(broker, "watcher").subscribe("status/#")) {
+            pump.disconnectWith()
+                    .reasonCode(Mqtt5DisconnectReasonCode.DISCONNECT_WITH_WILL_MESSAGE)
+                    .send();
+
+            assertThat(watcher.receiveUntil("offline")).hasSize(1);
+        }
+        asOwner(broker, 404, "GET /topics/status?tenant=bereaved", "");
     }
 
     private static void assertQuotaExceeded(Runnable publish) {

@@ -3,6 +3,9 @@
 package io.mortise.kernel.routing;
 
 import io.mortise.spi.TenantId;
+import io.mortise.spi.broker.Topic;
+
+import java.util.concurrent.CompletionStage;
 
 /**
  * Implemented by a registry of topics that enforces the tenants' quotas of partitions. Thread-safe.
@@ -10,4 +13,7 @@ import io.mortise.spi.TenantId;
 public interface PartitionQuota {
     /** Returns true if the tenant's quota has no room for a topic that is created on first use. */
     boolean isQuotaReached(TenantId tenant);
+
+    /** Creates a tenant's catch-all topic, if it is missing, whatever the quota is. */
+    CompletionStage<Topic> createCatchAllBeyondQuota(TenantId tenant);
 }

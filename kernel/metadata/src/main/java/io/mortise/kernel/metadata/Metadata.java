@@ -130,8 +130,13 @@ public final class Metadata implements AutoCloseable {
      *     METADATA_UNAVAILABLE it is unknown whether the change will take effect
      */
     public <T> CompletionStage<T> change(Decision<T> decision) {
+        return changeBeyondLimits(limited(decision));
+    }
+
+    /** Like {@link #change}, without the {@link MetadataLimits}. */
+    public <T> CompletionStage<T> changeBeyondLimits(Decision<T> decision) {
         String fault = broken;
-        return fault == null ? commands.submit(limited(decision)) : unavailable(fault);
+        return fault == null ? commands.submit(decision) : unavailable(fault);
     }
 
     /**

@@ -240,6 +240,13 @@ public final class BrokerTopics implements Topics, PartitionQuota, AutoCloseable
         return metadata.exceedsPartitionQuota(tenant, defaultPartitions());
     }
 
+    @Override
+    public CompletionStage<Topic> createCatchAllBeyondQuota(TenantId tenant) {
+        var spec = new TopicSpec(tenant, TopicNames.CATCH_ALL, -1, Map.of(), false);
+        Decision<TopicId> creation = image -> decisions.createAutomatically(image, newId(), spec);
+        return metadata.changeBeyondLimits(creation).thenCompose(this::opened);
+    }
+
     private static void settle(
             CompletableFuture<Topic> future, @Nullable Topic topic, @Nullable Throwable failure) {
         if (topic != null) {

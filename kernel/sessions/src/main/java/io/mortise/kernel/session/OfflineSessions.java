@@ -442,6 +442,11 @@ final class OfflineSessions {
         }
 
         @Override
+        public boolean isExemptFromQuotas() {
+            return true;
+        }
+
+        @Override
         public byte @Nullable [] origin() {
             return null;
         }

@@ -18,6 +18,13 @@ public interface PublishingClient extends Security.Client {
     }
 
     /**
+     * Returns true if the broker has accepted the message earlier, so that no quota may refuse it.
+     */
+    default boolean isExemptFromQuotas() {
+        return false;
+    }
+
+    /**
      * Returns the client id in UTF-8 if readers need to know the message's publisher, otherwise
      * null.
      */

@@ -207,7 +207,14 @@ public final class TopicRoutes implements Topics.TopicListener {
                             || refusal.reason() == Reason.QUOTA_EXCEEDED;
             boolean overQuota = refusal.reason() == Reason.QUOTA_EXCEEDED && isQuotaReached();
             route.overQuota |= overQuota && !catchAll;
-            if (nameIsTheFault && !catchAll) {
+            if (overQuota
+                    && who.isExemptFromQuotas()
+                    && services.topics() instanceof PartitionQuota quota) {
+                quota.createCatchAllBeyondQuota(tenant)
+                        .whenCompleteAsync(
+                                (made, failed) -> created(route, true, who, made, failed),
+                                turn.loop());
+            } else if (nameIsTheFault && !catchAll) {
                 toCatchAll(route, who);
             } else {
                 route.refused(refusal);

@@ -5,12 +5,18 @@ package io.mortise.storage.s3;
 
 import io.mortise.spi.objects.ObjectStore;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -24,6 +30,9 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * The objects below a prefix of a bucket.
@@ -31,11 +40,31 @@ import java.util.Objects;
  * @param folder empty, or ends with {@code /}
  * @param server names the server in messages
  * @param timeout the limit of a request and its retries, without the time for its bytes
+ * @param checksum that of uploads, or null until the first one has tested the server
  */
-record S3Store(S3Client client, String bucket, String folder, String server, Duration timeout)
+record S3Store(
+        S3Client client,
+        String bucket,
+        String folder,
+        String server,
+        Duration timeout,
+        AtomicReference<@Nullable UploadChecksum> checksum)
         implements ObjectStore {
+    private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
     private static final int MIN_BYTES_PER_SECOND = 32 << 10;
     private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int CHECKSUM_ATTEMPTS = 3;
+
+    /** The statuses with which servers refuse a header that they do not know. */
+    private static final Set<Integer> UNSUPPORTED_STATUSES = Set.of(400, 403, 501);
+
+    /** The errors for a body that does not match its checksum. */
+    private static final Set<String> MISMATCH_CODES =
+            Set.of(
+                    "BadDigest",
+                    "InvalidDigest",
+                    "XAmzContentChecksumMismatch",
+                    "XAmzContentSHA256Mismatch");
 
     private Duration timeoutFor(int bytes) {
         return timeout.plusSeconds(bytes / MIN_BYTES_PER_SECOND);
@@ -43,6 +72,72 @@ record S3Store(S3Client client, String bucket, String folder, String server, Dur
 
     @Override
     public void put(String key, ByteBuffer content) throws IOException {
+        try {
+            UploadChecksum known = checksum.get();
+            boolean triesCrc =
+                    known == null ? refusesWrongCrc(key, content) : known == UploadChecksum.CRC_32C;
+            PutObjectResponse withCrc = triesCrc ? putWithCrc(key, content) : null;
+            PutObjectResponse response =
+                    withCrc != null ? withCrc : putChecked(key, content, UploadChecksum.MD5);
+            // Any web server may answer with 200.
+            if (response.eTag() == null) {
+                throw new IOException(
+                        server + " has not confirmed the object " + key + "; check endpoint");
+            }
+            checksum.compareAndSet(
+                    known, withCrc == null ? UploadChecksum.MD5 : UploadChecksum.CRC_32C);
+        } catch (SdkException e) {
+            throw failure("write to", e);
+        }
+    }
+
+    private boolean refusesWrongCrc(String key, ByteBuffer content) {
+        try {
+            send(key, content, it -> UploadChecksum.addWrongCrc(it, content));
+            return false;
+        } catch (S3Exception refusal) {
+            return isMismatch(refusal);
+        }
+    }
+
+    /**
+     * Returns null if the server does not confirm the CRC-32C, as another one behind the same
+     * address may do.
+     */
+    private @Nullable PutObjectResponse putWithCrc(String key, ByteBuffer content) {
+        try {
+            PutObjectResponse response = putChecked(key, content, UploadChecksum.CRC_32C);
+            return response.checksumCRC32C() == null ? null : response;
+        } catch (S3Exception refusal) {
+            if (isMismatch(refusal) || !UNSUPPORTED_STATUSES.contains(refusal.statusCode())) {
+                throw refusal;
+            }
+            return null;
+        }
+    }
+
+    private PutObjectResponse putChecked(String key, ByteBuffer content, UploadChecksum used) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return send(key, content, it -> used.addTo(it, content));
+            } catch (S3Exception refusal) {
+                if (!isMismatch(refusal)) {
+                    throw refusal;
+                }
+                LOG.warn(
+                        "The upload of {} to {} has changed on its way; check the network and any"
+                                + " proxy",
+                        key,
+                        server);
+                if (attempt == CHECKSUM_ATTEMPTS) {
+                    throw refusal;
+                }
+            }
+        }
+    }
+
+    private PutObjectResponse send(
+            String key, ByteBuffer content, Consumer<PutObjectRequest.Builder> headers) {
         int length = content.remaining();
         var body =
                 RequestBody.fromContentProvider(
@@ -53,25 +148,14 @@ record S3Store(S3Client client, String bucket, String folder, String server, Dur
                                         length),
                         length,
                         "application/octet-stream");
-        try {
-            var response =
-                    client.putObject(
-                            it ->
-                                    it.bucket(bucket)
-                                            .key(folder + key)
-                                            .overrideConfiguration(
-                                                    call ->
-                                                            call.apiCallTimeout(
-                                                                    timeoutFor(length))),
-                            body);
-            // Any web server may answer with 200.
-            if (response.eTag() == null) {
-                throw new IOException(
-                        server + " has not confirmed the object " + key + "; check endpoint");
-            }
-        } catch (SdkException e) {
-            throw failure("write to", e);
-        }
+        return client.putObject(
+                headers.andThen(
+                        it ->
+                                it.bucket(bucket)
+                                        .key(folder + key)
+                                        .overrideConfiguration(
+                                                call -> call.apiCallTimeout(timeoutFor(length)))),
+                body);
     }
 
     @Override
@@ -176,6 +260,10 @@ record S3Store(S3Client client, String bucket, String folder, String server, Dur
     @Override
     public List<String> warnings() {
         return BucketRules.warnings(client, bucket, folder);
+    }
+
+    private static boolean isMismatch(S3Exception refusal) {
+        return MISMATCH_CODES.contains(code(refusal));
     }
 
     private static String code(SdkException failure) {

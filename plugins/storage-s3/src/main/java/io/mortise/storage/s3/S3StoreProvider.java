@@ -32,6 +32,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 import javax.xml.stream.XMLStreamException;
 
@@ -56,6 +57,8 @@ public final class S3StoreProvider implements ObjectStoreProvider {
         long seconds = config.integer("timeoutSeconds");
         require(seconds >= 1 && seconds <= 600, "timeoutSeconds must be from 1 to 600");
         Duration timeout = Duration.ofSeconds(seconds);
+        String checksum = config.text("checksum");
+        require(checksum.equals("auto") || checksum.equals("md5"), "checksum must be auto or md5");
         // After an outage, an exhausted retry budget would fail requests at their first error.
         var retries =
                 AwsRetryStrategy.standardRetryStrategy().toBuilder()
@@ -71,10 +74,11 @@ public final class S3StoreProvider implements ObjectStoreProvider {
                         .credentialsProvider(credentials(config))
                         .forcePathStyle(usesPathStyle(config))
                         // Several compatible servers reject the SDK's newer checksums and its
-                        // chunked bodies.
+                        // chunked bodies, so S3Store adds the checksum of an upload.
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                         .addPlugin(LegacyMd5Plugin.create())
+                        .putAuthScheme(new UnsignedBodyScheme())
                         .serviceConfiguration(it -> it.chunkedEncodingEnabled(false))
                         .overrideConfiguration(
                                 it ->
@@ -95,7 +99,8 @@ public final class S3StoreProvider implements ObjectStoreProvider {
                 bucket,
                 prefix.isEmpty() ? "" : prefix + "/",
                 endpoint == null ? "Amazon S3 in " + config.text("region") : endpoint,
-                timeout.multipliedBy(2));
+                timeout.multipliedBy(2),
+                new AtomicReference<>(checksum.equals("md5") ? UploadChecksum.MD5 : null));
     }
 
     private static Apache5HttpClient.Builder http(PluginConfig config, Duration timeout) {

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 
@@ -58,7 +60,7 @@ class S3StoreTest extends ObjectStoreTck {
     }
 
     /** An empty value removes a setting. */
-    private static ObjectStore open(Map<String, String> changes) {
+    static ObjectStore open(Map<String, String> changes) {
         var settings =
                 new HashMap<>(
                         Map.of(
@@ -77,6 +79,8 @@ class S3StoreTest extends ObjectStoreTck {
                                 "secretAccessKey",
                                 MinioProcess.KEY,
                                 "addressing",
+                                "auto",
+                                "checksum",
                                 "auto",
                                 "timeoutSeconds",
                                 "60"));
@@ -119,6 +123,86 @@ class S3StoreTest extends ObjectStoreTck {
                 assertThat(store.read("retried/" + i, 0, 60_000)).hasSize(50_000);
             }
             assertThat(proxy.requests()).hasSizeGreaterThan(10);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, x-amz-sdk-checksum-algorithm", "md5, Content-MD5"})
+    void anUploadThatChangesOnItsWayIsRepeated(String checksum, String header) throws IOException {
+        try (var proxy = new S3FaultProxy(port);
+                ObjectStore store =
+                        open(Map.of("endpoint", proxy.endpoint(), "checksum", checksum))) {
+            store.put(checksum + "/first", ByteBuffer.allocate(1));
+            proxy.requests().clear();
+            proxy.changeBodies(2);
+            store.put(checksum + "/a", ByteBuffer.allocate(50_000));
+            assertThat(proxy.requests())
+                    .hasSize(3)
+                    .allMatch(
+                            it ->
+                                    it.contains(header + ":")
+                                            && it.contains("UNSIGNED-PAYLOAD")
+                                                    == checksum.equals("auto"));
+            assertThat(store.read(checksum + "/a", 0, 60_000)).isEqualTo(new byte[50_000]);
+
+            proxy.changeBodies(Integer.MAX_VALUE);
+            assertThatThrownBy(() -> store.put(checksum + "/b", ByteBuffer.allocate(50_000)))
+                    .isInstanceOf(IOException.class);
+            assertThat(keys(store, checksum + "/")).doesNotContain(checksum + "/b");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "200, Ignored, false",
+        "200, Ignored, true",
+        "400, InvalidArgument, false",
+        "403, SignatureDoesNotMatch, false",
+        "501, NotImplemented, false",
+        "501, NotImplemented, true"
+    })
+    void usesMd5IfTheServerIgnoresOrRefusesTheCrc(int status, String code, boolean verifiedAtFirst)
+            throws IOException {
+        try (var proxy = new S3FaultProxy(port);
+                ObjectStore store = open(Map.of("endpoint", proxy.endpoint()))) {
+            if (verifiedAtFirst) {
+                store.put("fallback/first", ByteBuffer.allocate(1));
+            }
+            proxy.answerIf(
+                    "x-amz-checksum-",
+                    status,
+                    status == 200 ? "" : "<Error><Code>" + code + "</Code></Error>");
+            String key = "fallback/" + status + verifiedAtFirst;
+            store.put(key, ByteBuffer.allocate(1));
+            assertThat(store.read(key, 0, 9)).hasSize(1);
+            proxy.requests().clear();
+            store.put(key, ByteBuffer.allocate(1));
+            assertThat(proxy.requests()).singleElement().asString().contains("Content-MD5:");
+        }
+    }
+
+    @Test
+    void uploadsToABucketWithADefaultRetention() throws IOException {
+        try (var store = (S3Store) open(Map.of("bucket", "locked"))) {
+            store.client().createBucket(it -> it.bucket("locked").objectLockEnabledForBucket(true));
+            store.client()
+                    .putObjectLockConfiguration(
+                            it ->
+                                    it.bucket("locked")
+                                            .objectLockConfiguration(
+                                                    lock ->
+                                                            lock.objectLockEnabled("Enabled")
+                                                                    .rule(
+                                                                            rule ->
+                                                                                    rule
+                                                                                            .defaultRetention(
+                                                                                                    kept ->
+                                                                                                            kept.mode(
+                                                                                                                            "GOVERNANCE")
+                                                                                                                    .days(
+                                                                                                                            1)))));
+            store.put("a", ByteBuffer.allocate(1));
+            assertThat(store.read("a", 0, 9)).hasSize(1);
         }
     }
 

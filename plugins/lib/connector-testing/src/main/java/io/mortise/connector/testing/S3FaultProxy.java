@@ -29,7 +29,9 @@ public final class S3FaultProxy implements AutoCloseable {
     private final int target;
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
+    private final AtomicInteger bodiesToChange = new AtomicInteger();
     private volatile int delayMillis;
+    private volatile String cannedFor = "";
     private volatile int faultInterval = Integer.MAX_VALUE;
     private volatile @Nullable String canned;
 
@@ -60,6 +62,18 @@ public final class S3FaultProxy implements AutoCloseable {
     /** Answers all requests by itself, until {@link #forward}. */
     public void answer(int status, String body) {
         canned = response(status, body);
+        cannedFor = "";
+    }
+
+    /** Like {@link #answer}, only for the requests whose head contains a text. */
+    public void answerIf(String text, int status, String body) {
+        answer(status, body);
+        cannedFor = text;
+    }
+
+    /** Flips a bit in each of the next request bodies. */
+    public void changeBodies(int count) {
+        bodiesToChange.set(count);
     }
 
     public void forward() {
@@ -93,13 +107,18 @@ public final class S3FaultProxy implements AutoCloseable {
             Matcher length = LENGTH.matcher(head);
             byte[] body = in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
             requests.add(head);
+            if (body.length > 0 && bodiesToChange.getAndDecrement() > 0) {
+                body[body.length / 2] ^= 1;
+            }
             for (int waited = 0; waited < delayMillis; waited += 100) {
                 Thread.sleep(100);
             }
             int number = count.incrementAndGet();
             int fault = number % faultInterval == 0 ? number / faultInterval % 3 : -1;
             String own =
-                    fault == 2 ? response(503, "<Error><Code>SlowDown</Code></Error>") : canned;
+                    fault == 2
+                            ? response(503, "<Error><Code>SlowDown</Code></Error>")
+                            : head.contains(cannedFor) ? canned : null;
             if (own != null) {
                 client.getOutputStream().write(own.getBytes(ISO_8859_1));
                 return;

@@ -14,6 +14,7 @@ import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.hdfs.DistributedFileSystem;
+import org.apache.hadoop.ipc.RemoteException;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,36 @@ final class HdfsStore implements ObjectStore {
     public void put(String key, ByteBuffer content) throws IOException {
         requireRoot();
         var incoming = new Path(root, INCOMING + Long.toHexString(context.random().nextLong()));
+        try {
+            write(incoming, content);
+            var target = new Path(root, key);
+            client().mkdirs(target.getParent());
+            client().rename(incoming, target, Options.Rename.OVERWRITE);
+        } catch (IOException e) {
+            discard(incoming, e);
+            if (e instanceof RemoteException remote
+                    && remote.getClassName().endsWith("MaxDirectoryItemsExceededException")) {
+                throw new IOException(
+                        "the folder of "
+                                + key
+                                + " is full; raise dfs.namenode.fs-limits.max-directory-items, or"
+                                + " shorten the topic's retention",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    /** Retries would otherwise fill the file system. */
+    private void discard(Path incoming, IOException failure) {
+        try {
+            client().delete(incoming, false);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    private void write(Path incoming, ByteBuffer content) throws IOException {
         try (var file =
                 client().createFile(incoming)
                         .permission(OWNER_ONLY)
@@ -103,9 +134,6 @@ final class HdfsStore implements ObjectStore {
                     content.arrayOffset() + content.position(),
                     content.remaining());
         }
-        var target = new Path(root, key);
-        client().mkdirs(target.getParent());
-        client().rename(incoming, target, Options.Rename.OVERWRITE);
     }
 
     @Override

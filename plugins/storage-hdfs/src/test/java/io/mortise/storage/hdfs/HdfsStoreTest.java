@@ -29,12 +29,17 @@ import java.util.Map;
 /** Runs the kit against Hadoop's mini cluster. */
 @Tag("system")
 class HdfsStoreTest extends ObjectStoreTck {
+    private static final String FOLDER_LIMIT = "dfs.namenode.fs-limits.max-directory-items";
+    private static final int FOLDER_ENTRIES = 1_024;
+
     @TempDir private static Path folder;
     private static MiniDFSCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new MiniDFSCluster.Builder(new HdfsConfiguration(), folder.toFile()).build();
+        var settings = new HdfsConfiguration();
+        settings.setInt(FOLDER_LIMIT, FOLDER_ENTRIES);
+        cluster = new MiniDFSCluster.Builder(settings, folder.toFile()).build();
         cluster.getFileSystem().mkdirs(new org.apache.hadoop.fs.Path("/mortise"));
     }
 
@@ -55,6 +60,18 @@ class HdfsStoreTest extends ObjectStoreTck {
     @Override
     protected ObjectStore openUnavailable() {
         return open(Map.of("uri", cluster.getURI() + "/missing"));
+    }
+
+    @Test
+    void aFullFolderNamesItsLimitAndLeavesNoFile() throws IOException {
+        for (int i = 0; i < FOLDER_ENTRIES; i++) {
+            cluster.getFileSystem().mkdirs(new org.apache.hadoop.fs.Path("/mortise/full/" + i));
+        }
+        try (ObjectStore store = open()) {
+            assertThatThrownBy(() -> store.put("full/a", ByteBuffer.allocate(1)))
+                    .hasMessageContaining(FOLDER_LIMIT);
+            assertThat(keys(store, ".incoming/")).isEmpty();
+        }
     }
 
     @Test

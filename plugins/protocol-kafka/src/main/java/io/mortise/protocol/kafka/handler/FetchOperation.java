@@ -238,7 +238,9 @@ final class FetchOperation {
     private void readCold(FetchSlot slot, Partition log, int maxBytes) {
         var cold = connection.coldFetches();
         int bytesBefore = bytes;
-        if (cold.take(
+        if (bytes > 0 && cold.readyBytes(log, slot.readOffset(), sees) > limit - bytes) {
+            settled = true; // The response is full, and the next one takes this result.
+        } else if (cold.take(
                 log,
                 slot.readOffset(),
                 sees,

@@ -26,6 +26,13 @@ import java.util.concurrent.TimeUnit;
 public final class ColdFetches {
     private static final int MAX_READS = 16;
     private static final int BLOCK_BYTES = 1 << 20;
+    private static final int MAX_READ_BYTES = 8 << 20;
+
+    /**
+     * A connection may have one result up to this size even if slow consumers have exhausted the
+     * memory.
+     */
+    private static final int ASSURED_BYTES = 2 * BLOCK_BYTES;
 
     /** A result is dropped after this time, because the client has paused or left its partition. */
     private static final long KEEP_SECONDS = 5;
@@ -33,7 +40,7 @@ public final class ColdFetches {
     private record Position(Partition log, long offset, Visibility sees) {}
 
     private static final class Read {
-        final Registration memory;
+        Registration memory;
         Runnable onDone;
         @Nullable FetchedBatches batches;
         @Nullable Refusal refusal;
@@ -65,6 +72,12 @@ public final class ColdFetches {
     private boolean worthWaiting;
 
     /**
+     * The memory that a read is charged at least. It grows with a large batch, and then shrinks
+     * slowly.
+     */
+    private int expectedBytes = BLOCK_BYTES;
+
+    /**
      * Returns true if a result has expired: a client that rarely fetches gets one only by waiting
      * for it.
      */
@@ -77,6 +90,12 @@ public final class ColdFetches {
      */
     public void waitedInVain() {
         worthWaiting = false;
+    }
+
+    /** Returns the size of the result that {@link #take} would pass on, or 0. */
+    public int readyBytes(Partition log, long offset, Visibility sees) {
+        Read read = reads.get(new Position(log, offset, sees));
+        return read == null || read.batches == null ? 0 : read.batches.sizeInBytes();
     }
 
     /** Passes the result of a completed read to a callback. Returns false if there is none. */
@@ -94,7 +113,8 @@ public final class ColdFetches {
     }
 
     /**
-     * Starts a read, unless it is in progress or there are too many.
+     * Starts a read, unless it is in progress or there are too many, or the memory for responses is
+     * exhausted.
      *
      * @param onDone runs on the event loop when {@link #take} has the result
      */
@@ -112,21 +132,36 @@ public final class ColdFetches {
             running.onDone = onDone;
             return;
         }
-        if (reads.size()
-                >= (memory.responseRoom() < (long) MAX_READS * BLOCK_BYTES ? 1 : MAX_READS)) {
+        long room = memory.responseRoom();
+        int readBytes =
+                Math.min(maxBytes, Math.clamp(room / (2 * MAX_READS), BLOCK_BYTES, MAX_READ_BYTES));
+        int charged = Math.max(readBytes, expectedBytes);
+        boolean admitted =
+                reads.isEmpty()
+                        ? room > 0 || charged <= ASSURED_BYTES
+                        : reads.size() < MAX_READS
+                                && room >= (long) MAX_READS * BLOCK_BYTES + 2L * charged;
+        if (!admitted) {
             return;
         }
-        var read = new Read(memory.chargeResponse(BLOCK_BYTES), onDone);
+        var read = new Read(memory.chargeResponse(charged), onDone);
         reads.put(position, read);
         log.read(
                 offset,
-                maxBytes,
+                readBytes,
                 sees,
                 loop,
                 (batches, refusal) -> {
-                    if (read.equals(reads.get(position))) {
-                        read.batches = batches;
-                        read.refusal = refusal;
+                    if (!read.equals(reads.get(position))) {
+                        if (batches != null) {
+                            batches.close();
+                        }
+                        return;
+                    }
+                    read.batches = batches;
+                    read.refusal = refusal;
+                    if (batches == null
+                            || recharge(read, readBytes, charged, batches.sizeInBytes(), memory)) {
                         read.expiry =
                                 loop.schedule(
                                         () -> {
@@ -136,11 +171,26 @@ public final class ColdFetches {
                                         },
                                         KEEP_SECONDS,
                                         TimeUnit.SECONDS);
-                        loop.execute(() -> read.onDone.run());
-                    } else if (batches != null) {
-                        batches.close();
+                    } else {
+                        reads.remove(position);
+                        read.discard();
                     }
+                    loop.execute(() -> read.onDone.run());
                 });
+    }
+
+    /**
+     * Charges the real size of a result. Returns false if it is unexpectedly large and does not
+     * fit. The next attempt then waits for that much memory before it reads.
+     */
+    private boolean recharge(
+            Read read, int requested, int charged, int bytes, MemoryBudget memory) {
+        int decayed = Math.max(BLOCK_BYTES, expectedBytes - expectedBytes / MAX_READS);
+        expectedBytes = bytes > requested ? Math.max(bytes, decayed) : decayed;
+        read.memory.close();
+        boolean fits = bytes <= Math.max(charged, ASSURED_BYTES) || memory.responseRoom() > 0;
+        read.memory = memory.chargeResponse(bytes);
+        return fits;
     }
 
     void close() {
